@@ -5,9 +5,7 @@ import dev.tidemark.network.HandlerRegistry;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.apache.kafka.common.message.FetchRequestData;
-import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchRequest;
@@ -16,16 +14,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Registers the handlers that only a leader or a coordinator may run, behind the lease check.
  *
- * <p>A request that arrives while the lease is expired waits briefly for a renewal. If none comes,
- * another node leads by then, and the client gets an error that makes it look for that node. A
- * response that reports local state is sent only if the lease is still held at that moment, because
- * the process may have paused for longer than the lease since the request arrived. A response that
- * depends only on committed records is valid whenever it is sent.
+ * <p>Without the lease, a coordinator's request waits here for a replica round, and a leader's
+ * request waits at its partitions.
+ *
+ * <p>Under a strict lease, a request that arrives while it is expired waits briefly for a renewal.
+ * If none comes, another node leads by then, and the client gets an error that makes it look for
+ * that node. A response that reports local state is sent only if the lease is still held at that
+ * moment, because the process may have paused for longer than the lease since the request arrived.
+ * A response that depends only on committed records is valid whenever it is sent.
  *
  * <p>The access rule applies after the wait, since a broker without a lease often has old ACLs.
  */
 public final class LeasedRegistry {
-  private static final short ACKS_ALL = -1;
 
   private final HandlerRegistry registry;
   private final ServingLease lease;
@@ -55,34 +55,29 @@ public final class LeasedRegistry {
    * does not lead.
    */
   public LeasedRegistry leaderRead(ApiKeys api, AccessRule rule, RequestHandler handler) {
-    return add(api, rule, handler, request -> true, handler);
+    return add(api, rule, handler, true, handler);
   }
 
   /** Registers a write API whose leader responds only after the change is committed. */
   public LeasedRegistry leaderWrite(ApiKeys api, AccessRule rule, RequestHandler handler) {
-    return add(api, rule, handler, request -> false, handler);
+    return add(api, rule, handler, false, handler);
   }
 
   /** Registers an API that reads a coordinator's state. */
   public LeasedRegistry coordinatorRead(ApiKeys api, AccessRule rule, RequestHandler handler) {
-    return add(api, rule, handler, request -> true, LeasedRegistry::rejectAsNotCoordinator);
+    return add(api, rule, proven(handler), true, this::rejectAsNotCoordinator);
   }
 
   /**
    * Registers a write API whose coordinator responds only after the change is committed to its log.
    */
   public LeasedRegistry coordinatorWrite(ApiKeys api, AccessRule rule, RequestHandler handler) {
-    return add(api, rule, handler, request -> false, LeasedRegistry::rejectAsNotCoordinator);
+    return add(api, rule, proven(handler), false, this::rejectAsNotCoordinator);
   }
 
-  /** Registers Produce. Unless acks is all, the response is sent only while the lease is held. */
+  /** Registers Produce, whose handler decides whether the response needs the lease. */
   public LeasedRegistry produce(AccessRule rule, RequestHandler handler) {
-    return add(
-        ApiKeys.PRODUCE,
-        rule,
-        handler,
-        request -> request.data(ProduceRequestData.class).acks() != ACKS_ALL,
-        handler);
+    return leaderWrite(ApiKeys.PRODUCE, rule, handler);
   }
 
   /**
@@ -108,7 +103,7 @@ public final class LeasedRegistry {
       ApiKeys api,
       AccessRule rule,
       RequestHandler handler,
-      Predicate<Request> needsLeaseToSend,
+      boolean needsLeaseToSend,
       RequestHandler withoutLease) {
     // The lease may expire during the wait for whenReady, which only permitted requests may start.
     RequestHandler ready =
@@ -123,8 +118,8 @@ public final class LeasedRegistry {
   }
 
   private RequestHandler leased(
-      RequestHandler handler, Predicate<Request> needsLeaseToSend, RequestHandler withoutLease) {
-    return request -> lease.serve(request, handler, needsLeaseToSend.test(request), withoutLease);
+      RequestHandler handler, boolean needsLeaseToSend, RequestHandler withoutLease) {
+    return request -> lease.serve(request, handler, needsLeaseToSend, withoutLease);
   }
 
   private RequestHandler onceReady(RequestHandler handler) {
@@ -134,7 +129,12 @@ public final class LeasedRegistry {
         : request -> wait.accept(() -> request.runContinuation(() -> handler.handle(request)));
   }
 
-  private static void rejectAsNotCoordinator(Request request) {
+  private RequestHandler proven(RequestHandler handler) {
+    return request -> lease.prove(request, handler, this::rejectAsNotCoordinator);
+  }
+
+  private void rejectAsNotCoordinator(Request request) {
+    lease.coordinators().onRejected(request);
     // Clients do not retry a list request after NOT_COORDINATOR, since it has no other coordinator
     // to go to.
     Errors error =

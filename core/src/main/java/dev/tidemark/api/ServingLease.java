@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
@@ -21,19 +22,23 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applies the leader lease to requests. Each data shard has one instance.
  *
- * <p>A request that finds the lease expired waits for up to {@link LeaderLease#renewalWaitMs}, and
- * longer during a controller election. It stops waiting if this broker loses a leadership.
+ * <p>Usually each partition proves its own leadership. Under a strict lease, a request that finds
+ * it expired waits for up to {@link LeaderLease#renewalWaitMs}, and longer during a controller
+ * election. It stops waiting if this broker loses a leadership.
  */
 public final class ServingLease implements MetadataListener {
   private final LeaderLease lease;
   private final ShardCalls<LeaderLease> grantor;
+  private final CoordinatorProofs coordinators;
   private final int nodeId;
   private final Clock clock;
   private final Timers timers;
   private final BooleanSupplier held = this::isHeld; // shared by all requests
   private final Set<WaitingRequest> waiting = new LinkedHashSet<>();
 
-  public ServingLease(LeaderLease lease, int nodeId, ShardCalls<?> shards) {
+  public ServingLease(
+      LeaderLease lease, int nodeId, ShardCalls<?> shards, CoordinatorProofs coordinators) {
+    this.coordinators = coordinators;
     Shard shard = shards.shard(shards.here());
     this.lease = lease;
     this.grantor = shards.with(any -> lease);
@@ -45,6 +50,32 @@ public final class ServingLease implements MetadataListener {
 
   public boolean isHeld() {
     return lease.isHeld(clock.monotonicMs());
+  }
+
+  public CoordinatorProofs coordinators() {
+    return coordinators;
+  }
+
+  /** Passes a coordinator's request to {@code handler} once its partitions are proven. */
+  void prove(Request request, RequestHandler handler, RequestHandler unproven) {
+    if (isHeld()) {
+      handler.handle(request);
+      return;
+    }
+    request.suspend();
+    Consumer<Boolean> proceed =
+        isProven -> {
+          if (!request.isAborted()) {
+            request.resume(
+                () -> {
+                  if (!request.isAbandoned()) {
+                    (isProven ? handler : unproven).handle(request);
+                  }
+                });
+          }
+        };
+    // A later event, since the caller may itself be resuming the request.
+    coordinators.prove(request, isProven -> timers.schedule(0, () -> proceed.accept(isProven)));
   }
 
   /** The number of requests waiting for a renewal. */
@@ -63,7 +94,9 @@ public final class ServingLease implements MetadataListener {
       RequestHandler handler,
       boolean needsLeaseToSend,
       RequestHandler withoutLease) {
-    if (isHeld()) {
+    if (!lease.isStrict()) {
+      handler.handle(request);
+    } else if (isHeld()) {
       serveHeld(request, handler, needsLeaseToSend);
     } else {
       request.sendOnlyIf(

@@ -139,8 +139,13 @@ public final class ClusterConfig {
     return config.get(SupportedConfigs.INITIAL_BROKER_REGISTRATION_TIMEOUT_MS);
   }
 
-  /** tidemark.leader.lease: whether leaders serve only while they hold a lease. */
+  /** tidemark.leader.lease: whether leaders serve only while they can prove that they lead. */
   public boolean leaderLease() {
-    return config.get(SupportedConfigs.TIDEMARK_LEADER_LEASE).equals(ON);
+    return !config.get(SupportedConfigs.TIDEMARK_LEADER_LEASE).equals("off");
+  }
+
+  /** tidemark.leader.lease: whether the lease is the only proof, so that replica rounds are off. */
+  public boolean isLeaseStrict() {
+    return config.get(SupportedConfigs.TIDEMARK_LEADER_LEASE).equals("strict");
   }
 }

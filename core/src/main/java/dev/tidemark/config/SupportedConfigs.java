@@ -122,7 +122,7 @@ public final class SupportedConfigs {
   public static final ConfigDefinition<Long> LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS =
       add(ConfigDefinition.ofLong("leader.imbalance.check.interval.seconds", 300L, 1));
   public static final ConfigDefinition<String> TIDEMARK_LEADER_LEASE =
-      add(ConfigDefinition.ofChoice("tidemark.leader.lease", "on", "on", "off"));
+      add(ConfigDefinition.ofChoice("tidemark.leader.lease", "on", "on", "off", "strict"));
   public static final ConfigDefinition<String> TIDEMARK_FENCING_FAST =
       add(ConfigDefinition.ofChoice("tidemark.fencing.fast", "on", "on", "off"));
   public static final ConfigDefinition<Integer> TIDEMARK_CONTROLLER_BATCH_PARTITIONS =

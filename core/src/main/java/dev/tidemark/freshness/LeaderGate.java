@@ -1,6 +1,7 @@
 package dev.tidemark.freshness;
 
 import dev.tidemark.log.LogId;
+import dev.tidemark.replica.LeaderProofs;
 import dev.tidemark.replica.PartitionLeader;
 import java.util.HashMap;
 import java.util.Map;
@@ -37,7 +38,7 @@ sealed class LeaderGate extends ReadGate permits MirrorGate {
       return; // a former leader may have committed more
     }
     Moment beforeLeaseCheck = gates.now();
-    if (gates.leadership.holdsLease()) {
+    if (gates.proofs.holdsLease()) {
       points(false).add(beforeLeaseCheck, leader.highWatermark());
     }
     points(false).reach(leader.highWatermark());
@@ -47,24 +48,34 @@ sealed class LeaderGate extends ReadGate permits MirrorGate {
   @Override
   void request(boolean round) {
     if (!round) {
-      return; // heartbeats renew the lease
+      requestFromReplicas();
+      return;
     }
     Moment requested = gates.now();
     points(true).onRequested(requested);
     try {
-      gates.leadership.startRound(this, confirmed -> onRoundEnded(requested, confirmed));
+      gates.leadership.startRound(this, confirmed -> onRoundEnded(true, requested, confirmed));
     } catch (RuntimeException e) {
       points(true).onRequestFailed(); // or later reads would wait for this round
       throw e;
     }
   }
 
-  private void onRoundEnded(Moment requested, boolean confirmed) {
+  private void requestFromReplicas() {
+
+    Moment requested = gates.now();
+    if (gates.proofs.awaitProof(
+        leader, LeaderProofs.Round.NEW, confirmed -> onRoundEnded(false, requested, confirmed))) {
+      points(false).onRequested(requested);
+    }
+  }
+
+  private void onRoundEnded(boolean byController, Moment requested, boolean confirmed) {
     if (confirmed && leadsInMetadata()) {
-      points(true).add(requested, leader.highWatermark());
+      points(byController).add(requested, leader.highWatermark());
       wakeReads();
     } else {
-      points(true).onRequestFailed();
+      points(byController).onRequestFailed();
     }
   }
 

@@ -3,11 +3,10 @@ package dev.tidemark.freshness;
 import java.util.function.Consumer;
 
 /**
- * The two proofs that no other broker has taken over this broker's partitions: the lease and a
- * confirmation round.
+ * Proves by a confirmation round with the controller that no other broker has taken over this
+ * broker's partitions.
  */
 public interface LeadershipProof {
-  boolean holdsLease();
 
   /** Whether a read needs a confirmation round, given whether it {@code requested} one. */
   boolean needsRound(boolean requested);

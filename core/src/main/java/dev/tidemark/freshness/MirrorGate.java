@@ -34,8 +34,11 @@ final class MirrorGate extends LeaderGate {
   }
 
   private void confirm(boolean round, Moment requested, long highWatermark) {
-    if (highWatermark < 0 || !round) {
-      onPoint(round, requested, gates.leadership.holdsLease() ? highWatermark : -1);
+    if (highWatermark < 0) {
+      onPoint(round, requested, -1);
+    } else if (!round) {
+      gates.proofs.prove(
+          leader, isProven -> onPoint(false, requested, isProven ? highWatermark : -1));
     } else {
       gates.leadership.startRound(
           this,

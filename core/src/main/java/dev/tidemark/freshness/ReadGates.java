@@ -3,6 +3,7 @@ package dev.tidemark.freshness;
 import dev.tidemark.env.Shard;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.ReadConfigs;
+import dev.tidemark.replica.LeaderProofs;
 import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
@@ -37,6 +38,7 @@ public final class ReadGates {
   final Shard shard;
   final MetadataView view;
   final LeadershipProof leadership;
+  final LeaderProofs proofs;
   private final Config config;
   private final ReadConfigs topics;
   private final IntFunction<LeaderChannel> newChannel;
@@ -50,11 +52,13 @@ public final class ReadGates {
       Shard shard,
       MetadataView view,
       LeadershipProof leadership,
+      LeaderProofs proofs,
       IntFunction<LeaderChannel> newChannel) {
     this.config = config;
     this.shard = shard;
     this.view = view;
     this.leadership = leadership;
+    this.proofs = proofs;
     this.newChannel = newChannel;
     this.topics = new ReadConfigs(view);
   }

@@ -18,6 +18,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
 import java.util.function.ToIntFunction;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -79,6 +80,7 @@ public final class GroupCoordination implements MetadataListener {
   private final Optional<Plugin<Authorizer>> authorizer;
   private final Function<GroupCoordination, ShareState> newShareState;
   private final BackgroundStart<ShardGroupCoordinator> lazy;
+  private ToLongFunction<TopicPartition> lastRejectionMs = partition -> Long.MIN_VALUE;
   private boolean stopped;
 
   /** The coordinator's access to the state and the lag of share partitions. */
@@ -207,6 +209,11 @@ public final class GroupCoordination implements MetadataListener {
     return lazy.get().initializedSharePartitions(groupId);
   }
 
+  /** Sets the source of the time at which the broker last failed to serve an offsets partition. */
+  public void setLastRejectionMs(ToLongFunction<TopicPartition> source) {
+    lastRejectionMs = source;
+  }
+
   /** The epoch in which this broker leads a partition of the offsets topic, or -1. */
   public int leaderEpoch(int partition) {
     return led.leaderEpoch(partition);
@@ -322,7 +329,8 @@ public final class GroupCoordination implements MetadataListener {
     ShardGroupCoordinator.Environment environment =
         new ShardGroupCoordinator.Environment(
             time,
-            new ShardTimer(shard),
+            new ShardTimer(
+                shard, new ServedTimeouts(shard, events, one -> lastRejectionMs.applyAsLong(one))),
             events,
             new ShardExecutor(shard),
             new NoRuntimeMetrics(),

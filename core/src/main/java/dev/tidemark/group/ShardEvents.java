@@ -184,7 +184,7 @@ final class ShardEvents implements CoordinatorEventProcessor {
     enqueue(new Task(partition, shard.clock().wallMs(), work, done), true);
   }
 
-  private void enqueueResult(CoordinatorEvent event) {
+  void enqueueResult(CoordinatorEvent event) {
     String name = event.toString();
     if (!closed && name.contains(EXPIRATION) && shard.clock().expiryMs() == 0) {
       shard.timers().schedule(EXPIRATION_RETRY_MS, () -> enqueueResult(event));

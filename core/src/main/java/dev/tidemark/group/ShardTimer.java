@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.apache.kafka.server.util.timer.Timer;
 import org.apache.kafka.server.util.timer.TimerTask;
 import org.apache.kafka.server.util.timer.TimerTaskEntry;
@@ -21,13 +22,19 @@ final class ShardTimer implements Timer {
   private static final int MIN_SWEEP_SIZE = 1024;
 
   private final Shard shard;
+  private final Consumer<TimerTask> runner;
   private final Map<Long, List<TimerTaskEntry>> ticks = new TreeMap<>();
   private int size;
   private int sweepAt = MIN_SWEEP_SIZE;
   private boolean closed;
 
   ShardTimer(Shard shard) {
+    this(shard, TimerTask::run);
+  }
+
+  ShardTimer(Shard shard, Consumer<TimerTask> runner) {
     this.shard = shard;
+    this.runner = runner;
   }
 
   @Override
@@ -66,7 +73,7 @@ final class ShardTimer implements Timer {
     size -= entries.size();
     for (TimerTaskEntry entry : entries) {
       if (!entry.cancelled()) {
-        entry.timerTask.run();
+        runner.accept(entry.timerTask);
       }
     }
   }

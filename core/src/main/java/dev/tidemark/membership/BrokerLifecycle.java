@@ -155,8 +155,7 @@ public final class BrokerLifecycle implements MetadataListener {
     this.clock = data.clock();
     this.timers = data.timers();
     this.owner = owner;
-    this.rounds =
-        new ConfirmationRounds(view, lease, clock, config.standalone(), this::sendHeartbeatNow);
+    this.rounds = new ConfirmationRounds(view, lease, config.standalone(), this::sendHeartbeatNow);
     this.shardStatus =
         done -> done.accept(List.of(new ShardStatus(view.image().offset(), List.of())));
     lease.setRenewalAction(this::sendHeartbeatNow);
@@ -554,7 +553,9 @@ public final class BrokerLifecycle implements MetadataListener {
   }
 
   private void onConnectionLost() {
-    lease.revoke();
+    if (lease.isStrict()) {
+      lease.revoke();
+    }
     if (state == State.RUNNING || state == State.FENCED || state == State.STOPPING) {
       schedule(0);
     }
@@ -603,7 +604,7 @@ public final class BrokerLifecycle implements MetadataListener {
 
   private void transitionToStopped() {
     state = State.STOPPED;
-    lease.revoke();
+    lease.stop();
     cancel(next);
     cancel(registrationTimer);
     cancel(shutdownTimer);

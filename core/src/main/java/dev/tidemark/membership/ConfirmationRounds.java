@@ -1,6 +1,5 @@
 package dev.tidemark.membership;
 
-import dev.tidemark.env.Clock;
 import dev.tidemark.freshness.LeadershipProof;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
@@ -29,7 +28,7 @@ public final class ConfirmationRounds implements LeadershipProof, MetadataListen
 
   private final MetadataView view;
   private final LeaderLease lease;
-  private final Clock clock;
+
   private final boolean standalone;
   private final Runnable sendHeartbeat;
   private final Map<Object, Consumer<Boolean>> queued = new LinkedHashMap<>();
@@ -37,21 +36,12 @@ public final class ConfirmationRounds implements LeadershipProof, MetadataListen
   private List<Consumer<Boolean>> inFlight = List.of();
 
   ConfirmationRounds(
-      MetadataView view,
-      LeaderLease lease,
-      Clock clock,
-      boolean standalone,
-      Runnable sendHeartbeat) {
+      MetadataView view, LeaderLease lease, boolean standalone, Runnable sendHeartbeat) {
     this.view = view;
     this.lease = lease;
-    this.clock = clock;
+
     this.standalone = standalone;
     this.sendHeartbeat = sendHeartbeat;
-  }
-
-  @Override
-  public boolean holdsLease() {
-    return lease.isHeld(clock.monotonicMs());
   }
 
   @Override

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * This broker's permission to serve as a leader. An acknowledged heartbeat grants the lease for one
- * session timeout minus a margin, counted from when the heartbeat was sent. The shorter of the
- * broker's and the controller's session timeouts applies. The lease is revoked when the connection
- * to the controller closes, because the controller may then fence this broker early. Shard 0 grants
- * and revokes it. Every shard reads it, and sees a revocation at once.
+ * This broker's permission to serve as a leader without asking its followers. An acknowledged
+ * heartbeat grants the lease for one session timeout minus a margin, counted from when the
+ * heartbeat was sent. The shorter of the broker's and the controller's session timeouts applies. A
+ * {@linkplain #isStrict strict} lease is revoked when the connection to the controller closes.
+ * Shard 0 grants and revokes it. Every shard reads it, and sees a revocation at once.
  *
  * <p>The lease is measured on the monotonic clock, which may stop while the machine is suspended.
  * So the lease also expires if, since the grant, the wall clock has run ahead of the monotonic
@@ -32,6 +32,8 @@ public final class LeaderLease {
   private Runnable renewal = () -> {};
   private long grantedMs = Long.MIN_VALUE; // when the heartbeat that granted the lease was sent
   private volatile Term term;
+  private volatile boolean isStrict = true;
+  private volatile boolean hasStopped;
   private volatile long sessionEndMs = Long.MIN_VALUE;
 
   private volatile long electionEndMs = Long.MIN_VALUE;
@@ -69,6 +71,28 @@ public final class LeaderLease {
     return !isNeeded
         || (nowMs < current.endMs
             && clock.wallMs() - nowMs - current.wallAheadMs < current.marginMs);
+  }
+
+  /** Whether the lease has ended, or ends within its margin unless it is renewed. */
+  boolean isEnding(long nowMs) {
+    Term current = term;
+    return isNeeded && (nowMs + current.marginMs >= current.endMs || !isHeld(nowMs));
+  }
+
+  /** Whether no replica round can take the place of the lease. */
+  public boolean isStrict() {
+    return isStrict || hasStopped;
+  }
+
+  /** Follows the broker's config and the cluster's feature level. Call on shard 0. */
+  public void setStrict(boolean strict) {
+    isStrict = strict || !isNeeded;
+  }
+
+  /** Ends all serving, for a shutdown. */
+  void stop() {
+    hasStopped = true;
+    revoke();
   }
 
   /** False if {@link #isHeld} is always true. */

@@ -21,6 +21,9 @@ public final class ClusterFeatures {
   /** The level of tidemark.version that adds links. */
   public static final short LINKS_LEVEL = 3;
 
+  /** The level of tidemark.version from which leaders serve without a lease. */
+  public static final short REPLICA_ROUNDS_LEVEL = 4;
+
   private static final short FIRST_LEVEL_WITH_TRANSACTIONS = 2;
   private static final short OFF = 0;
 
@@ -120,6 +123,11 @@ public final class ClusterFeatures {
   /** Whether all nodes implement read contracts and quorum commit. */
   public static boolean hasReadContracts(MetadataImage image) {
     return tidemarkLevel(image) >= READ_CONTRACTS_LEVEL;
+  }
+
+  /** Whether a replica round can take the place of the lease. */
+  public static boolean hasReplicaRounds(MetadataImage image) {
+    return tidemarkLevel(image) >= REPLICA_ROUNDS_LEVEL;
   }
 
   private static short tidemarkLevel(MetadataImage image) {

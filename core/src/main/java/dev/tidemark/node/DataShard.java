@@ -3,6 +3,7 @@ package dev.tidemark.node;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.acl.Authorization;
+import dev.tidemark.api.CoordinatorProofs;
 import dev.tidemark.api.ServingLease;
 import dev.tidemark.api.records.RecordAccess;
 import dev.tidemark.compare.LargeScans;
@@ -21,10 +22,13 @@ import dev.tidemark.link.LinkQuotas;
 import dev.tidemark.link.Mirrors;
 import dev.tidemark.log.LogId;
 import dev.tidemark.membership.ClusterPartitionCalls;
+import dev.tidemark.membership.LeaseOrRounds;
 import dev.tidemark.membership.LedPartitionCalls;
 import dev.tidemark.membership.ShardStatus;
+import dev.tidemark.metadata.EffectiveConfigs;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.TopicConfigs;
+import dev.tidemark.metadata.UncleanTopics;
 import dev.tidemark.metrics.RequestMetrics;
 import dev.tidemark.monitor.ShardMonitor;
 import dev.tidemark.network.ClientConnection;
@@ -173,6 +177,13 @@ final class DataShard {
             replicating,
             node.throttles,
             new ShardRepairs(comparer, sources));
+    partitions.setProofs(
+        new LeaseOrRounds(
+            node.membership.lease(),
+            replication.rounds(),
+            new UncleanTopics(view, new EffectiveConfigs(nodeId, config.texts())),
+            partitions::forEachLeader,
+            shards));
     ReadGates gates = gates(membership, replication);
     Mirrors mirrors =
         new Mirrors(
@@ -199,8 +210,13 @@ final class DataShard {
     if (!config.cluster().isStandalone()) {
       storage.logs().roles().deferFor(membership.handovers());
     }
-    ServingLease lease = new ServingLease(node.membership.lease(), nodeId, shards);
-    partitions.serveWhile(lease::isHeld);
+    ServingLease lease =
+        new ServingLease(
+            node.membership.lease(),
+            nodeId,
+            shards,
+            new CoordinatorProofs(router, view, shard.inApplicationTime().clock()));
+
     view.addListener(lease); // must follow the listener that applies roles
     wired = new Wired(membership, replication, mirrors, storage, lease, owned(gates, replication));
   }
@@ -214,6 +230,7 @@ final class DataShard {
         shard,
         view,
         leadership,
+        partitions.proofs(),
         replication::newReadPointChannel);
   }
 

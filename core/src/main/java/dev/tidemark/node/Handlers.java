@@ -289,6 +289,7 @@ final class Handlers {
   /** Registers the group APIs, and subscribes the coordinator to the metadata. */
   private void registerGroups(HandlerRegistry all, ServingLease lease) {
     view.addListener(groups);
+    groups.setLastRejectionMs(lease.coordinators()::lastRejectionMs);
     LeasedRegistry registry = new LeasedRegistry(all, lease).after(groups::whenStarted);
     registry
         .coordinatorRead(ApiKeys.JOIN_GROUP, ApiRule.GROUP_MEMBER, new JoinGroupHandler(groups))

@@ -9,6 +9,7 @@ import dev.tidemark.logdir.BrokerEpochFiles;
 import dev.tidemark.membership.BrokerLifecycle;
 import dev.tidemark.membership.LeaderLease;
 import dev.tidemark.membership.RoutedChannel;
+import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.MetadataView;
 
 /** Wires a broker's session with the controller: its lifecycle and lease. Owned by shard 0. */
@@ -38,6 +39,10 @@ final class Membership {
         cluster.leaderLease() && !standalone
             ? LeaderLease.needed(data.clock(), cluster.sessionTimeoutMs())
             : LeaderLease.notNeeded(data.clock());
+    if (!cluster.isLeaseStrict()) {
+      lease.setStrict(!ClusterFeatures.hasReplicaRounds(view.image()));
+      view.addListener((delta, image) -> lease.setStrict(!ClusterFeatures.hasReplicaRounds(image)));
+    }
     RoutedChannel heartbeats =
         new RoutedChannel(
             control.known(),

@@ -71,11 +71,6 @@ final class ShardMembership implements ControllerChannel, LeadershipProof {
   }
 
   @Override
-  public boolean holdsLease() {
-    return proof.holdsLease();
-  }
-
-  @Override
   public boolean needsRound(boolean requested) {
     return proof.needsRound(requested);
   }

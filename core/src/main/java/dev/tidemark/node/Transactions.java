@@ -67,7 +67,7 @@ final class Transactions {
             peers.view(),
             new TransactionCoordinator.Ports(
                 index -> partitions.find(Topic.TRANSACTION_STATE_TOPIC_NAME, index),
-                partitions::mayServe,
+                partitions.proofs(),
                 producerIds,
                 markerSender));
     this.verifier = new TransactionVerifier(peers, coordinator);

@@ -185,7 +185,7 @@ final class ConsumerReads {
         gates.refreshHighWatermark(part.partition());
       }
     }
-    delayed.start(shard.timers(), fetch.maxWaitMs());
+    delayed.start(shard.timers(), first.maxWaitMs(fetch));
     return delayed;
   }
 

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * The limits apply to the rest.
  */
 final class FetchAttempt {
+  /** Gives a leader without a lease time for a round, and keeps its consumers from spinning. */
+  private static final long PROOF_WAIT_MS = 250;
+
   /** One partition's part of the response. */
   record Part(PartitionData data, @Nullable PartitionReplica partition) {}
 
@@ -38,6 +41,7 @@ final class FetchAttempt {
   private int bytes;
   private boolean respondNow;
   private boolean needsLease;
+  private boolean hasUnprovenLeader;
 
   FetchAttempt(
       Partitions partitions,
@@ -66,6 +70,11 @@ final class FetchAttempt {
     return respondNow;
   }
 
+  /** How long the fetch may wait for more data before it is read again. */
+  long maxWaitMs(ConsumerFetch fetch) {
+    return hasUnprovenLeader ? Math.min(PROOF_WAIT_MS, fetch.maxWaitMs()) : fetch.maxWaitMs();
+  }
+
   /** The number of bytes that the remaining partitions may add to the response. */
   int bytesLeft() {
     return bytesLeft;
@@ -73,13 +82,22 @@ final class FetchAttempt {
 
   /** Reads these partitions after those of earlier calls, which may have been in other events. */
   void readAll(List<PartitionFetch> requested) {
-    boolean mayLead = partitions.mayServe();
+    boolean holdsLease = partitions.mayServe();
+    boolean isStrict = partitions.proofs().isStrict();
     for (PartitionFetch one : requested) {
-      PartitionReplica partition = find(one, mayLead);
+      PartitionReplica role = one.key().roleIn(partitions);
+      boolean leads = role instanceof PartitionLeader;
+      boolean isUnproven =
+          role instanceof PartitionLeader leader
+              && !holdsLease
+              && !mayReadWithoutLease(one, leader);
+      needsLease |= leads && !isUnproven && isStrict;
+      hasUnprovenLeader |= isUnproven;
+      PartitionReplica partition = (leads ? !isUnproven : reader.readsFollowers()) ? role : null;
       PartitionData data = readOrRelease(one, partition);
       data.setErrorCode(LegacyErrors.forFetch(data.errorCode(), reader.version()));
       respondNow |=
-          data.errorCode() != Errors.NONE.code()
+          (data.errorCode() != Errors.NONE.code() && (isStrict || !isUnproven))
               || FetchResponse.isDivergingEpoch(data)
               || FetchResponse.isPreferredReplica(data);
       parts.add(new Part(data, partition));
@@ -105,13 +123,11 @@ final class FetchAttempt {
     }
   }
 
-  private @Nullable PartitionReplica find(PartitionFetch requested, boolean mayLead) {
-    PartitionReplica role = requested.key().roleIn(partitions);
-    if (role instanceof PartitionLeader) {
-      needsLease |= mayLead;
-      return mayLead ? role : null;
-    }
-    return reader.readsFollowers() ? role : null;
+  /** A consumer that is ahead may come from a successor, and must not reset or truncate. */
+  private boolean mayReadWithoutLease(PartitionFetch requested, PartitionLeader leader) {
+    return partitions.proofs().mayServe(leader)
+        && requested.fetchOffset() <= leader.log().logEndOffset()
+        && (requested.lastFetchedEpoch() <= leader.leaderEpoch() || leader.link().isMirror());
   }
 
   private Errors missing(PartitionFetch requested) {
@@ -272,6 +288,6 @@ final class FetchAttempt {
         count(partitions, part.partition(), ok, FetchResponse.recordsSize(part.data()));
       }
     }
-    return new FetchResult(read, needsLease, respondNow);
+    return new FetchResult(read, needsLease, respondNow || hasUnprovenLeader);
   }
 }

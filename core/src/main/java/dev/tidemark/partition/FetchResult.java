@@ -9,8 +9,8 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
  * What a {@link ConsumerFetch} has read. The receiver must send or release the records.
  *
  * @param partitions in the order of the fetch
- * @param needsLease whether a partition was read as its leader, in which case the response may be
- *     sent only while the broker holds its lease
+ * @param needsLease whether a partition was read as its leader under a strict lease, in which case
+ *     the response may be sent only while the broker holds its lease
  * @param urgent whether the response must be sent without waiting for more records, for example
  *     because of an error
  */

@@ -9,6 +9,7 @@ import dev.tidemark.log.TimestampedOffset;
 import dev.tidemark.metadata.ReadConfig;
 import dev.tidemark.protocol.PrivateField;
 import dev.tidemark.protocol.ReadPointField;
+import dev.tidemark.replica.LeaderProofs;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import java.io.IOException;
@@ -39,11 +40,25 @@ final class OffsetLookups {
     this.partitions = partitions;
   }
 
-  EpochEndOffset endOffsetForEpoch(
-      String topic, OffsetForLeaderPartition requested, boolean isFromReplica) {
+  void endOffsetForEpoch(
+      String topic,
+      OffsetForLeaderPartition requested,
+      boolean isFromReplica,
+      Consumer<EpochEndOffset> done) {
+    Consumer<Boolean> respond =
+        isProven -> done.accept(epochEnd(topic, requested, isFromReplica, isProven));
+    if (isFromReplica) {
+      respond.accept(true); // a wait would block the connection on which the follower confirms
+    } else {
+      partitions.proofs().prove(partitions.find(topic, requested.partition()), respond);
+    }
+  }
+
+  private EpochEndOffset epochEnd(
+      String topic, OffsetForLeaderPartition requested, boolean isFromReplica, boolean isProven) {
     EpochEndOffset response = new EpochEndOffset().setPartition(requested.partition());
     PartitionLeader partition = partitions.serving(topic, requested.partition());
-    if (partition == null) {
+    if (partition == null || !isProven) {
       return response.setErrorCode(
           partitions.missing(topic, requested.partition(), requested.currentLeaderEpoch()).code());
     }
@@ -58,7 +73,7 @@ final class OffsetLookups {
         isFromReplica
             ? partition.epochEndForFollower(requested.leaderEpoch())
             : partition.log().endOffsetForEpoch(requested.leaderEpoch());
-    if (isFromReplica && partition.needsOnlyIsr()) {
+    if (isFromReplica && partition.needsOnlyIsr() && partitions.mayServe()) {
       PrivateField.FOLLOWER_MAY_RESTART.putFlag(response);
     }
     return response.setLeaderEpoch(end.epoch()).setEndOffset(end.endOffsetExclusive());
@@ -72,20 +87,50 @@ final class OffsetLookups {
       OffsetQuery query,
       Consumer<ListOffsetsPartitionResponse> done,
       Consumer<RuntimeException> onFailure) {
+    PartitionLeader leader = partitions.find(query.topic(), query.partition().partitionIndex());
+    Consumer<Boolean> afterWait =
+        isProven -> {
+          try {
+            if (isProven) {
+              lookUp(query, done, onFailure);
+            } else {
+              done.accept(failed(query.partition(), Errors.NOT_LEADER_OR_FOLLOWER));
+            }
+          } catch (RuntimeException e) {
+            onFailure.accept(e);
+          }
+        };
+    // A read point gets its new round from the read gate.
+    LeaderProofs.Round round =
+        isReadPoint(query) ? LeaderProofs.Round.RECENT : LeaderProofs.Round.NEW;
+    if (leader == null
+        || !query.isFromClient()
+        || !partitions.proofs().awaitProof(leader, round, afterWait)) {
+      lookUp(query, done, onFailure);
+    }
+  }
+
+  private boolean isReadPoint(OffsetQuery query) {
+    ReadConfig topic = gates.topics().of(query.topic());
+    return query.partition().timestamp() == ListOffsetsRequest.LATEST_TIMESTAMP
+        && query.isFromClient()
+        && (ReadPointField.of(query.partition()) != null
+            || query.wantsReadPoint()
+            || topic.confirmByRound()
+            || topic.maxStalenessMs() >= 0);
+  }
+
+  private void lookUp(
+      OffsetQuery query,
+      Consumer<ListOffsetsPartitionResponse> done,
+      Consumer<RuntimeException> onFailure) {
     ListOffsetsPartition requested = query.partition();
     PartitionLeader leader = partitions.find(query.topic(), requested.partitionIndex());
     ReadPointField point = ReadPointField.of(requested);
     ReadConfig topic = gates.topics().of(query.topic());
-    boolean isReadPoint =
-        requested.timestamp() == ListOffsetsRequest.LATEST_TIMESTAMP
-            && query.isFromClient()
-            && (point != null
-                || query.wantsReadPoint()
-                || topic.confirmByRound()
-                || topic.maxStalenessMs() >= 0);
     if (query.searchesByTimestamp()) {
       search(query, done, onFailure);
-    } else if (leader == null || !isReadPoint) {
+    } else if (leader == null || !isReadPoint(query)) {
       done.accept(listOffset(query));
     } else if (point == null) {
       confirm(query, leader, topic.confirmByRound(), done);

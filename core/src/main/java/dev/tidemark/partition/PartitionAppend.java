@@ -11,6 +11,7 @@ import dev.tidemark.log.SegmentRollingException;
 import dev.tidemark.log.TransactionChecks;
 import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.protocol.ReceivedRequest;
+import dev.tidemark.replica.LeaderProofs;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.WaitingAcknowledgement;
 import java.io.IOException;
@@ -50,7 +51,7 @@ final class PartitionAppend implements WaitingAcknowledgement {
   private final int recordsAt;
   private Runnable ifUnacknowledged = () -> {};
   private boolean awaitsAck;
-  private boolean awaitsRoll;
+  private boolean isWaiting;
   private boolean reported;
 
   PartitionAppend(
@@ -70,14 +71,34 @@ final class PartitionAppend implements WaitingAcknowledgement {
 
   void start() {
     try {
-      checkAndAppend();
+      if (!awaitProof() && checkAndAppend()) {
+        report();
+      }
     } catch (RuntimeException e) {
       rememberRejection();
       throw e;
     }
   }
 
-  private void checkAndAppend() {
+  private boolean awaitProof() {
+    if (batch.topic() == null || partitions.mayServe()) {
+      return false;
+    }
+    partitions.applyDeferredRole(batch.topic(), batch.partition());
+    PartitionLeader leader = partitions.find(batch.topic(), batch.partition());
+    isWaiting =
+        leader != null
+            && partitions
+                .proofs()
+                .awaitProof(
+                    leader,
+                    LeaderProofs.Round.RECENT,
+                    isProven -> resume(() -> isWaiting = !checkAndAppend()));
+    return isWaiting;
+  }
+
+  /** Returns false if the append continues in a later event. */
+  private boolean checkAndAppend() {
     PartitionLeader leader = findLeader();
     ByteBuffer records = batch.records();
     TransactionalWrite transaction = batch.transaction();
@@ -94,10 +115,10 @@ final class PartitionAppend implements WaitingAcknowledgement {
     } else if (transaction != null && transaction.verification() != Errors.NONE) {
       leader.countProduce(false);
       failBeforeRetry(transaction.verification(), verificationMessage(transaction.verification()));
-    } else if (!validateAndAppend(leader, records)) {
-      return;
+    } else {
+      return validateAndAppend(leader, records);
     }
-    report();
+    return true;
   }
 
   private static String verificationMessage(Errors error) {
@@ -162,7 +183,7 @@ final class PartitionAppend implements WaitingAcknowledgement {
     } catch (AppendRejectedException rejection) {
       onRejected(leader, rejection);
     }
-    return !awaitsRoll;
+    return !isWaiting;
   }
 
   private record Validation(@Nullable AppendRejectedException rejection) {}
@@ -191,16 +212,16 @@ final class PartitionAppend implements WaitingAcknowledgement {
 
   /** Continues after work in the background, unless the client has disconnected. */
   private void resume(Runnable next) {
-    boolean wasRolling = awaitsRoll;
-    awaitsRoll = false;
+    boolean wasWaiting = isWaiting;
+    isWaiting = false;
     try {
       if (listener.isCancelled()) {
         fail(Errors.NETWORK_EXCEPTION, "the client has disconnected");
       } else {
         next.run();
       }
-      if (wasRolling && !awaitsRoll && listener.startsFurtherAppends()) {
-        // The result resumes this connection, which must not overtake the roll's other waiters.
+      if (wasWaiting && !isWaiting && listener.startsFurtherAppends()) {
+        // The result resumes this connection, which must not overtake the other waiters.
         shard.execute(this::report);
         return;
       }
@@ -209,7 +230,7 @@ final class PartitionAppend implements WaitingAcknowledgement {
       listener.onFailure(e);
       return;
     }
-    if (!awaitsRoll) {
+    if (!isWaiting) {
       report();
     }
   }
@@ -260,7 +281,7 @@ final class PartitionAppend implements WaitingAcknowledgement {
       awaitAck(leader, appended.lastOffset() + 1);
     } catch (SegmentRollingException e) {
       leader.log().afterRoll(() -> resume(() -> appendIfLeader(leader, valid)));
-      awaitsRoll = true;
+      isWaiting = true;
     } catch (AppendRejectedException rejection) {
       onRejected(leader, rejection);
     } catch (IOException e) {
@@ -284,12 +305,16 @@ final class PartitionAppend implements WaitingAcknowledgement {
     TransactionChecks.checkBatch(leader.log(), header, transaction.guard(), transaction.version2());
   }
 
-  /** acks=all waits for the high watermark; acks=1 only for the sync that a topic may require. */
+  /**
+   * acks=all waits for the high watermark; acks=1 under the lease only for the sync that a topic
+   * may require.
+   */
   private void awaitAck(PartitionLeader leader, long endOffsetExclusive) {
     awaitsAck = batch.options().expectsResponse();
-    if (batch.options().waitsForIsr()) {
+    if (batch.options().waitsForIsr() || (awaitsAck && partitions.proofs().needsCommit(leader))) {
       leader.whenCommitted(endOffsetExclusive, this);
     } else if (awaitsAck) {
+      batch.options().usesLease().set(true);
       leader.whenStored(endOffsetExclusive, this);
     }
   }

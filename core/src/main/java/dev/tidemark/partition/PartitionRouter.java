@@ -278,7 +278,7 @@ public final class PartitionRouter {
     shards.requireCurrent();
     shards.call(
         ownerOf(topic, query.partition()),
-        (owner, result) -> result.accept(owner.endOffsetForEpoch(topic, query, isFromReplica)),
+        (owner, result) -> owner.endOffsetForEpoch(topic, query, isFromReplica, result),
         done,
         onFailure);
   }
@@ -327,8 +327,26 @@ public final class PartitionRouter {
     return shards.local().topicName(topicId);
   }
 
-  /** Whether this broker may serve clients as a leader now. */
+  /** Whether this broker holds its lease now. */
   public boolean holdsLease() {
     return shards.local().holdsLease();
+  }
+
+  /** Whether this shard has the partition's leader role. */
+  public boolean leads(TopicPartition partition) {
+    return shards.local().leads(partition);
+  }
+
+  /** Whether this shard leads the partition, with the lease or a recent replica round. */
+  public boolean mayServe(TopicPartition partition) {
+    return shards.local().mayServe(partition);
+  }
+
+  /**
+   * Reports whether the lease, or a new replica round for a partition of this shard, rules out a
+   * successor.
+   */
+  public void prove(TopicPartition partition, Consumer<Boolean> done) {
+    shards.local().prove(partition, done);
   }
 }

@@ -7,6 +7,7 @@ import dev.tidemark.log.ProducerLimit;
 import dev.tidemark.logdir.AssignedLog;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.replica.HostedReplica;
+import dev.tidemark.replica.LeaderProofs;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.replica.TopicStats;
@@ -21,7 +22,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
@@ -53,7 +53,7 @@ public final class Partitions implements LedPartitions {
   private final CheckpointRequests checkpointRequests = new CheckpointRequests();
   private boolean allChanged = true;
   private final MetadataView view;
-  private BooleanSupplier mayServe = () -> true;
+  private LeaderProofs proofs = LeaderProofs.NOT_NEEDED;
 
   /** An assigned partition that cannot be served, and the reason. */
   private record Offline(LogId id, String reason) {}
@@ -102,30 +102,38 @@ public final class Partitions implements LedPartitions {
     return find(partition.topic(), partition.partition());
   }
 
-  /** Lets leaders serve clients only while {@code lease} is true. */
-  public void serveWhile(BooleanSupplier lease) {
-    mayServe = lease;
+  /** Lets leaders serve clients only while they have a proof. */
+  public void setProofs(LeaderProofs required) {
+    proofs = required;
   }
 
-  /** Whether this broker may serve clients as a leader now. */
+  public LeaderProofs proofs() {
+    return proofs;
+  }
+
+  /** Whether the lease lets all leaders serve now. Without it, see {@link #serving}. */
   public boolean mayServe() {
-    return mayServe.getAsBoolean();
+    return proofs.holdsLease();
   }
 
   /**
-   * The leader role for a client request; null if this shard does not lead the partition or lacks
-   * the lease.
+   * The leader role for a client request; null if this shard does not lead the partition or cannot
+   * prove it.
    */
   public @Nullable PartitionLeader serving(String topic, int partition) {
-    return mayServe() ? find(topic, partition) : null;
+    return ifProven(find(topic, partition));
   }
 
   /**
-   * The leader role for a client request; null if this shard does not lead the partition or lacks
-   * the lease.
+   * The leader role for a client request; null if this shard does not lead the partition or cannot
+   * prove it.
    */
   public @Nullable PartitionLeader serving(Uuid topicId, int partition) {
-    return mayServe() ? find(topicId, partition) : null;
+    return ifProven(find(topicId, partition));
+  }
+
+  private @Nullable PartitionLeader ifProven(@Nullable PartitionLeader leader) {
+    return leader != null && proofs.mayServe(leader) ? leader : null;
   }
 
   /** The role of this broker in a partition, or null if it has none. */

@@ -120,7 +120,8 @@ final class PendingRead implements ReadWait.Attempt {
     boolean certain =
         verdict == TokenVerdict.TOPIC_REPLACED
             ? gate.admits(arrival, 0, true)
-            : verdict != TokenVerdict.PENDING && partitions.mayServe();
+            : verdict != TokenVerdict.PENDING
+                && (partitions.mayServe() || gate.admits(arrival, 0, false));
     return certain
         ? new TokenRejected(verdict, Positions.at(replica, replica.highWatermark() - 1))
         : null;

@@ -1,6 +1,7 @@
 package dev.tidemark.partition;
 
 import dev.tidemark.protocol.DecompressionBudget;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * What all batches of one Produce request have in common.
@@ -10,13 +11,29 @@ import dev.tidemark.protocol.DecompressionBudget;
  * @param allowsZstd whether the request version permits zstd
  * @param onShard the decompression budget for validation on the shard
  * @param inBackground the decompression budget for validation in the background
+ * @param usesLease set, on any shard, once an acknowledgment relies on the lease
  */
 public record ProduceOptions(
     short acks,
     boolean allowsInternalTopics,
     boolean allowsZstd,
     DecompressionBudget onShard,
-    DecompressionBudget inBackground) {
+    DecompressionBudget inBackground,
+    AtomicBoolean usesLease) {
+  public ProduceOptions(
+      short acks,
+      boolean allowsInternalTopics,
+      boolean allowsZstd,
+      DecompressionBudget onShard,
+      DecompressionBudget inBackground) {
+    this(acks, allowsInternalTopics, allowsZstd, onShard, inBackground, new AtomicBoolean());
+  }
+
+  /** Whether the response may be sent now. The process may have paused since the append. */
+  public boolean mayRespond(PartitionRouter router) {
+    return !usesLease.get() || router.holdsLease();
+  }
+
   boolean waitsForIsr() {
     return acks == -1;
   }

@@ -79,11 +79,12 @@ public final class ShardPartitions {
 
   Optional<TransactionGuard> guardTransaction(
       TopicPartition partition, long producerId, short producerEpoch) {
-    if (partitions.serving(partition.topic(), partition.partition()) == null) {
+    if (partitions.find(partition) == null) {
       // Otherwise the append would take the leadership, and then reject the unverified batch.
       partitions.applyDeferredRole(partition.topic(), partition.partition());
     }
-    return Optional.ofNullable(partitions.serving(partition.topic(), partition.partition()))
+    return Optional.ofNullable(partitions.find(partition))
+        .filter(leader -> !partitions.proofs().isStrict() || partitions.mayServe())
         .map(leader -> TransactionChecks.guard(leader.log(), producerId, producerEpoch));
   }
 
@@ -143,9 +144,12 @@ public final class ShardPartitions {
     return () -> {};
   }
 
-  EpochEndOffset endOffsetForEpoch(
-      String topic, OffsetForLeaderPartition query, boolean isFromReplica) {
-    return offsets.endOffsetForEpoch(topic, query, isFromReplica);
+  void endOffsetForEpoch(
+      String topic,
+      OffsetForLeaderPartition query,
+      boolean isFromReplica,
+      Consumer<EpochEndOffset> done) {
+    offsets.endOffsetForEpoch(topic, query, isFromReplica, done);
   }
 
   Runnable deleteRecords(
@@ -167,5 +171,17 @@ public final class ShardPartitions {
 
   boolean holdsLease() {
     return partitions.mayServe();
+  }
+
+  boolean leads(TopicPartition partition) {
+    return partitions.find(partition) != null;
+  }
+
+  boolean mayServe(TopicPartition partition) {
+    return partitions.serving(partition.topic(), partition.partition()) != null;
+  }
+
+  void prove(TopicPartition partition, Consumer<Boolean> done) {
+    partitions.proofs().prove(partitions.find(partition), done);
   }
 }

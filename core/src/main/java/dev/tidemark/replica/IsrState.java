@@ -4,6 +4,7 @@ import dev.tidemark.env.Probe;
 import dev.tidemark.log.LogId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -300,6 +301,25 @@ final class IsrState {
     // Nothing commits before this epoch's marker does. Until then, a replica that lacks the records
     // from earlier epochs can still win an election.
     return end > epochStartOffset ? end : ReplicaProgress.UNKNOWN;
+  }
+
+  /**
+   * Whether the followers that pass the test could commit a record with the leader, and include a
+   * member of the ISR. No successor can then be elected and serve without one of them.
+   */
+  boolean couldCommit(Predicate<ReplicaProgress> test, int minIsr) {
+    int copies = 1;
+    int lacking = 0;
+    for (ReplicaProgress follower : followers) {
+      if (!test.test(follower)) {
+        lacking += isCounted(follower.brokerId()) ? 1 : 0;
+      } else if (committed.contains(follower.brokerId())) {
+        copies++;
+      }
+    }
+    return !isUnderMinIsr(minIsr)
+        && copies >= Math.max(2, Math.min(minIsr, minIsrCap))
+        && lacking <= (quorum == null || quorum.isDraining() ? 0 : quorum.slack());
   }
 
   int commitSlack() {

@@ -26,6 +26,11 @@ public interface LeaderObserver {
   /** A follower needs a Fetch response for the partition, even if nothing has changed. */
   default void onResponseRequested(int followerId) {}
 
+  /** For a follower's fetch session: the last round that it has confirmed in a leader epoch. */
+  default long confirmedRound(int followerId, int leaderEpoch) {
+    return ReplicaRounds.NONE;
+  }
+
   /**
    * For an observer that fills the log from a source: no record at or above this offset has caused
    * the source to compact away a record that the log lacks.

@@ -74,4 +74,13 @@ final class LeaderObservers implements LeaderObserver {
       observer.onResponseRequested(followerId);
     }
   }
+
+  @Override
+  public long confirmedRound(int followerId, int leaderEpoch) {
+    long round = ReplicaRounds.NONE;
+    for (LeaderObserver observer : all) {
+      round = Math.max(round, observer.confirmedRound(followerId, leaderEpoch));
+    }
+    return round;
+  }
 }

@@ -636,6 +636,39 @@ public final class PartitionLeader extends PartitionReplica {
     maybeExpandIsr();
   }
 
+  // --- replica rounds ---
+
+  /** Whether the replicas that a commit needs have confirmed {@code minRound} or a later round. */
+  public boolean hasConfirmedRound(long minRound) {
+    return !isStopped()
+        && !isDraining()
+        && isrState.couldCommit(
+            follower ->
+                follower.confirmedRound() >= minRound
+                    || observers.confirmedRound(follower.brokerId(), leaderEpoch()) >= minRound,
+            minInSyncReplicas);
+  }
+
+  /**
+   * Keeps the last round that a follower confirmed, when the partition leaves its fetch session.
+   */
+  public void onRoundConfirmed(int followerId, long round) {
+    ReplicaProgress follower = isrState.progressOf(followerId);
+    if (follower != null) {
+      follower.onRoundConfirmed(round);
+    }
+  }
+
+  /** Whether a write waits for its commit. */
+  public boolean awaitsCommit() {
+    return !waitingForCommit.isEmpty();
+  }
+
+  /** Fails the writes that wait for their commit. Their records may still commit. */
+  public void failUncommitted() {
+    waitingForCommit.failAll(Errors.NOT_LEADER_OR_FOLLOWER);
+  }
+
   // --- status ---
 
   /** The committed ISR, as far as this leader knows. */

@@ -18,6 +18,7 @@ final class ReplicaProgress {
   private long lastCaughtUpMs;
   private long lastFetchMs = NEVER;
   private long leaderEndAtLastFetch = Long.MAX_VALUE;
+  private long confirmedRound = ReplicaRounds.NONE;
   private boolean inMaximalIsr;
   private boolean electable;
   private boolean awaitsFencing;
@@ -94,6 +95,15 @@ final class ReplicaProgress {
   /** The epoch of the follower's last record, -1 without one. */
   int lastFetchedEpoch() {
     return lastFetchedEpoch;
+  }
+
+  /** The last round that the follower confirmed before it left a fetch session, as for a sync. */
+  long confirmedRound() {
+    return confirmedRound;
+  }
+
+  void onRoundConfirmed(long round) {
+    confirmedRound = Math.max(confirmedRound, round);
   }
 
   boolean hasFetched() {

@@ -18,6 +18,7 @@ import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.IsrProposals;
 import dev.tidemark.replica.ReplicaContext;
 import dev.tidemark.replica.ReplicaRepairs;
+import dev.tidemark.replica.ReplicaRounds;
 import dev.tidemark.replica.RoleListener;
 import dev.tidemark.replica.fetch.FollowerThrottle;
 import dev.tidemark.replica.fetch.LedPartitions;
@@ -45,6 +46,7 @@ public final class Replication {
   private final ReplicaRepairs repairs;
   private final FollowerContacts contacts = new FollowerContacts();
   private final ReplicaContext shared;
+  private final ReplicaRounds rounds;
   private final ReplicaFetchers fetchers;
   private final OpenLosses losses;
   private final List<RemoteLeaderEndpoint> readPointChannels = new ArrayList<>();
@@ -68,6 +70,7 @@ public final class Replication {
       SharedThrottles sharedThrottles,
       ReplicaRepairs repairs) {
     this.repairs = repairs;
+    this.rounds = new ReplicaRounds(shard.clock(), shard.timers());
     this.nodeId = nodeId;
     this.shard = shard;
     this.share = share;
@@ -163,7 +166,11 @@ public final class Replication {
   /** Creates the fetch session for one connection of a follower broker. */
   public ReplicaFetchSession newSession(LedPartitions partitions) {
     return new ReplicaFetchSession(
-        partitions, config.serving(), throttles.leaderThrottle(), shared);
+        partitions, config.serving(), throttles.leaderThrottle(), shared, rounds);
+  }
+
+  public ReplicaRounds rounds() {
+    return rounds;
   }
 
   /** The interval at which leaders check for lagging followers, at least 1. */

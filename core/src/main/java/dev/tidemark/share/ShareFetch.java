@@ -1,6 +1,7 @@
 package dev.tidemark.share;
 
 import dev.tidemark.env.Timers;
+import dev.tidemark.shard.Join;
 import dev.tidemark.shard.ShardCalls;
 import dev.tidemark.shard.ShardPlacement;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.message.ShareFetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,6 +83,29 @@ public final class ShareFetch {
   }
 
   private void attempt() {
+    if (!shards.local().needsRounds()) {
+      acquire();
+      return;
+    }
+    Map<Integer, List<TopicIdPartition>> owners = byOwner();
+    Join all = Join.of(owners.size() + 1, () -> guarded(this::acquire));
+    owners.forEach(
+        (owner, wanted) ->
+            shards.<List<TopicIdPartition>>call(
+                owner,
+                (partitions, result) -> partitions.prove(wanted, result),
+                unproven -> {
+                  // This error does not end the wait, or the consumer would spin for the whole
+                  // outage.
+                  ApiError error = new ApiError(Errors.NOT_LEADER_OR_FOLLOWER);
+                  unproven.forEach(one -> results.put(one, SharePartitions.failed(error)));
+                  all.arrive();
+                },
+                onFailure));
+    all.arrive();
+  }
+
+  private void acquire() {
     visit(byOwner().entrySet().iterator(), minBytes > 1 && !timedOut);
   }
 

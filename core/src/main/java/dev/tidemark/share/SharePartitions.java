@@ -2,7 +2,9 @@ package dev.tidemark.share;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.tidemark.replica.LeaderProofs;
 import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.shard.Join;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -43,6 +45,30 @@ public final class SharePartitions {
 
   public SharePartitions(ShareContext context) {
     this.context = context;
+  }
+
+  boolean needsRounds() {
+    return !context.partitions().proofs().isStrict() && !context.partitions().mayServe();
+  }
+
+  /** Calls back with the partitions that neither the lease nor a new round has proven. */
+  void prove(List<TopicIdPartition> wanted, Consumer<List<TopicIdPartition>> done) {
+    List<TopicIdPartition> unproven = new ArrayList<>();
+    Join all = Join.of(wanted.size() + 1, () -> done.accept(unproven));
+    for (TopicIdPartition id : wanted) {
+      context
+          .partitions()
+          .proofs()
+          .prove(
+              context.partitions().find(id.topicId(), id.partition()),
+              isProven -> {
+                if (!isProven) {
+                  unproven.add(id);
+                }
+                all.arrive();
+              });
+    }
+    all.arrive();
   }
 
   /** Locks records, or with {@code onlyCounts} measures them. */
@@ -183,12 +209,34 @@ public final class SharePartitions {
       List<ShareAcknowledgementBatch> batches,
       Consumer<ApiError> done) {
     LedSharePartition partition = find(new Key(group, id));
-    if (context.partitions().serving(id.topicId(), id.partition()) == null) {
+    PartitionLeader leader = context.partitions().find(id.topicId(), id.partition());
+    // They apply at once, since the member's session may close next. The result waits for the
+    // proof.
+    List<ApiError> results = new ArrayList<>(2);
+    Join both = Join.of(1, () -> done.accept(results.get(0)));
+    Consumer<Boolean> onProof =
+        isProven -> {
+          if (!isProven) {
+            results.add(0, notServed(id));
+          }
+          both.arrive();
+        };
+    Consumer<ApiError> onStored =
+        result -> {
+          results.add(result);
+          both.arrive();
+        };
+    LeaderProofs proofs = context.partitions().proofs();
+    if (leader != null && proofs.awaitProof(leader, LeaderProofs.Round.NEW, onProof)) {
+      both.expectAnother();
+    } else if (leader == null || !proofs.mayServe(leader)) {
       done.accept(notServed(id));
-    } else if (partition == null) {
-      done.accept(new ApiError(Errors.UNKNOWN_TOPIC_OR_PARTITION)); // as in Kafka
+      return;
+    }
+    if (partition == null) {
+      onStored.accept(new ApiError(Errors.UNKNOWN_TOPIC_OR_PARTITION)); // as in Kafka
     } else {
-      partition.acknowledge(member, settings, batches, done);
+      partition.acknowledge(member, settings, batches, onStored);
     }
   }
 

@@ -44,7 +44,7 @@ public final class ShareServices {
     peers.view().addListener(configs);
     clients =
         new Clients(
-            new ShareStateClient(peers, coordination, router::holdsLease, creation),
+            new ShareStateClient(peers, coordination, router, creation),
             new LatestOffsets(peers, router),
             new DeadLetterTopics(peers, records, creation, dynamic));
   }

@@ -3,12 +3,13 @@ package dev.tidemark.share;
 import dev.tidemark.api.AutoTopicCreation;
 import dev.tidemark.group.Detour;
 import dev.tidemark.group.ShareCoordination;
+import dev.tidemark.partition.PartitionRouter;
 import dev.tidemark.peer.BrokerQueues;
 import dev.tidemark.peer.InterBroker;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -32,7 +33,7 @@ final class ShareStateClient {
 
   private final InterBroker peers;
   private final ShareCoordination local;
-  private final BooleanSupplier holdsLease;
+  private final PartitionRouter router;
   private final AutoTopicCreation creation;
   private final BrokerQueues<Pending> queues;
   private long nextWarningMs = Long.MIN_VALUE;
@@ -42,11 +43,11 @@ final class ShareStateClient {
   ShareStateClient(
       InterBroker peers,
       ShareCoordination local,
-      BooleanSupplier holdsLease,
+      PartitionRouter router,
       AutoTopicCreation creation) {
     this.peers = peers;
     this.local = local;
-    this.holdsLease = holdsLease;
+    this.router = router;
     this.creation = creation;
     this.queues = new BrokerQueues<>(peers, "shares", new Requests());
   }
@@ -59,30 +60,45 @@ final class ShareStateClient {
       return;
     }
     String key = call.key();
-    PartitionRegistration partition =
-        topic.partitions().get(Utils.abs(key.hashCode()) % topic.partitions().size());
+    int index = Utils.abs(key.hashCode()) % topic.partitions().size();
+    PartitionRegistration partition = topic.partitions().get(index);
     if (partition == null || !partition.hasLeader()) {
       done.accept(unavailable(call));
     } else if (partition.leader == peers.nodeId()) {
-      callLocally(call, done);
+      callLocally(call, index, done);
     } else {
       queues.add(partition.leader, new Pending(call, key, done));
     }
   }
 
-  boolean holdsLease() {
-    return holdsLease.getAsBoolean();
+  /**
+   * Calls back, at once or later, with whether no successor has served a coordinator's partition.
+   */
+  void prove(String topic, int index, Consumer<Boolean> done) {
+    router.prove(new TopicPartition(topic, index), done);
   }
 
-  private void callLocally(StateCall call, Consumer<PartitionData> done) {
+  boolean mayServe(String topic, int index) {
+    return router.mayServe(new TopicPartition(topic, index));
+  }
+
+  private void callLocally(StateCall call, int index, Consumer<PartitionData> done) {
     Detour.whenComplete(
         peers.shard(),
         local.handle(StateCall.request(List.of(call))),
         (response, failure) -> {
+          Consumer<Boolean> respond =
+              isValid ->
+                  done.accept(
+                      isValid
+                          ? StateCall.results(call.api(), response).apply(call)
+                          : unavailable(call));
           // A write is committed by now. A read may miss what a successor has stored.
-          boolean isValid = failure == null && (call.api() == StateCall.Api.WRITE || holdsLease());
-          done.accept(
-              isValid ? StateCall.results(call.api(), response).apply(call) : unavailable(call));
+          if (failure != null || call.api() == StateCall.Api.WRITE) {
+            respond.accept(failure == null);
+          } else {
+            prove(TOPIC, index, respond);
+          }
         });
   }
 

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.coordinator.group.ShardGroupCoordinator;
 import org.apache.kafka.server.share.persister.PartitionData;
@@ -104,7 +105,21 @@ final class StateChanges {
       sender.sendAll(
           calls.stream().map(call -> call.as(StateCall.Api.SUMMARY, 0, -1)).toList(),
           this::maySend,
-          this::onStored);
+          this::prove);
+    }
+
+    /** Shows that the stored epochs, which were read before, are not from a successor. */
+    private void prove(List<PartitionData> stored) {
+      client.prove(
+          Topic.GROUP_METADATA_TOPIC_NAME,
+          offsetsPartition,
+          isProven -> {
+            if (isProven) {
+              onStored(stored);
+            } else {
+              fail();
+            }
+          });
     }
 
     private void onStored(List<PartitionData> stored) {
@@ -131,9 +146,8 @@ final class StateChanges {
       return results.isDone();
     }
 
-    /** The lease shows that the stored epochs, which were read before, are not from a successor. */
     private boolean maySend() {
-      return !hasEnded() && client.holdsLease();
+      return !hasEnded() && client.mayServe(Topic.GROUP_METADATA_TOPIC_NAME, offsetsPartition);
     }
 
     private int nextEpoch(List<PartitionData> stored) {

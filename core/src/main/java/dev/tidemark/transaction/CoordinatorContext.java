@@ -4,7 +4,7 @@ import dev.tidemark.env.Clock;
 import dev.tidemark.env.Shard;
 import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.MetadataView;
-import java.util.function.BooleanSupplier;
+import dev.tidemark.replica.LeaderProofs;
 
 /** The state and services shared by all partitions of one broker's transaction coordinator. */
 record CoordinatorContext(
@@ -14,7 +14,7 @@ record CoordinatorContext(
     ProducerIds producerIds,
     MarkerSender markers,
     TransactionHeapUsage heap,
-    BooleanSupplier holdsLease) {
+    LeaderProofs proofs) {
   /** The clock of timeouts and timestamps, which a test may advance. */
   Clock clock() {
     return shard.inApplicationTime().clock();

@@ -47,6 +47,10 @@ final class StateLog implements HighWatermarkListener {
     leader.addListener(this);
   }
 
+  PartitionLeader leader() {
+    return leader;
+  }
+
   boolean isStopped() {
     return leader.isStopped();
   }

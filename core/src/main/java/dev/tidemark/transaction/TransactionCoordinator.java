@@ -2,11 +2,11 @@ package dev.tidemark.transaction;
 
 import dev.tidemark.env.Shard;
 import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.replica.LeaderProofs;
 import dev.tidemark.replica.PartitionLeader;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
@@ -45,7 +45,7 @@ public final class TransactionCoordinator {
   /** The broker services that the coordinator needs. */
   public record Ports(
       IntFunction<@Nullable PartitionLeader> stateLeaders,
-      BooleanSupplier holdsLease,
+      LeaderProofs proofs,
       ProducerIds producerIds,
       MarkerSender markers) {}
 
@@ -60,7 +60,7 @@ public final class TransactionCoordinator {
             ports.producerIds(),
             ports.markers(),
             new TransactionHeapUsage(shard.clock(), config.maxHeapBytes()),
-            ports.holdsLease());
+            ports.proofs());
     this.partitions = new StatePartitions(nodeId, context, ports.stateLeaders());
     view.addListener(partitions);
     partitions.followLeadership();
@@ -190,6 +190,24 @@ public final class TransactionCoordinator {
   }
 
   private void submit(String transactionalId, Operation operation) {
+    StatePartition partition = partitions.of(transactionalId);
+    Consumer<Boolean> afterWait =
+        isProven -> {
+          if (isProven) {
+            submitProven(transactionalId, operation);
+          } else {
+            operation.fail(Errors.NOT_COORDINATOR);
+          }
+        };
+    if (partition == null
+        || !context
+            .proofs()
+            .awaitProof(partition.log().leader(), LeaderProofs.Round.NEW, afterWait)) {
+      submitProven(transactionalId, operation);
+    }
+  }
+
+  private void submitProven(String transactionalId, Operation operation) {
     StatePartition partition = partitions.of(transactionalId);
     Errors error = check(transactionalId, partition);
     if (partition != null && error == Errors.NONE) {

@@ -109,9 +109,9 @@ final class TransactionalId {
   }
 
   private void run(Operation operation) {
-    // Without the lease, a new coordinator may already have ended the transaction that still looks
+    // Without a proof, a new coordinator may already have ended the transaction that still looks
     // open here.
-    if (partition.log().isStopped() || !context().holdsLease().getAsBoolean()) {
+    if (partition.log().isStopped() || !context().proofs().mayServe(partition.log().leader())) {
       operation.fail(Errors.NOT_COORDINATOR);
       return;
     }

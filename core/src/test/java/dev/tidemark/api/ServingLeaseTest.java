@@ -6,6 +6,7 @@ import dev.tidemark.acl.Authorization;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
 import dev.tidemark.membership.GrantedLease;
+import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metrics.RequestMetrics;
 import dev.tidemark.network.AccessRule;
 import dev.tidemark.network.ClientConnection;
@@ -13,6 +14,9 @@ import dev.tidemark.network.ClientErrorLogLimiter;
 import dev.tidemark.network.FakeConnection;
 import dev.tidemark.network.HandlerRegistry;
 import dev.tidemark.network.Request;
+import dev.tidemark.partition.PartitionRouter;
+import dev.tidemark.partition.Partitions;
+import dev.tidemark.partition.ShardPartitions;
 import dev.tidemark.shard.ShardCalls;
 import dev.tidemark.virtual.FakeShard;
 import dev.tidemark.virtual.FrameBytes;
@@ -57,8 +61,20 @@ class ServingLeaseTest {
 
   private final FakeShard shard = new FakeShard();
   private final GrantedLease granted = new GrantedLease(shard.clock(), SESSION_MS);
+  private final CoordinatorProofs coordinators =
+      new CoordinatorProofs(
+          new PartitionRouter(
+              new ShardCalls<>(
+                  List.of(shard),
+                  0,
+                  i ->
+                      new ShardPartitions(
+                          shard, new Partitions(new MetadataView()), null, null, null))),
+          new MetadataView(),
+          shard.clock());
   private final ServingLease lease =
-      new ServingLease(granted.lease(), 1, new ShardCalls<>(List.of(shard), 0, i -> shard));
+      new ServingLease(
+          granted.lease(), 1, new ShardCalls<>(List.of(shard), 0, i -> shard), coordinators);
   private final Deque<Request> handled = new ArrayDeque<>();
   private final HandlerRegistry registry =
       new HandlerRegistry(
@@ -191,7 +207,7 @@ class ServingLeaseTest {
             Proxy.newProxyInstance(
                 Shard.class.getClassLoader(), new Class<?>[] {Shard.class}, withBrokenTimers);
     var calls = new ShardCalls<>(List.of(faulty), 0, i -> faulty);
-    new LeasedRegistry(registry, new ServingLease(granted.lease(), 1, calls))
+    new LeasedRegistry(registry, new ServingLease(granted.lease(), 1, calls, coordinators))
         .coordinatorWrite(ApiKeys.DELETE_GROUPS, AccessRule.OPEN, handled::add);
 
     receive(new DeleteGroupsRequest.Builder(new DeleteGroupsRequestData()).build(), 1);

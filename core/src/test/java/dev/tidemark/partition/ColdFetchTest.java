@@ -8,6 +8,7 @@ import dev.tidemark.log.Batches;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.protocol.FileRecords;
 import dev.tidemark.replica.CommittedPartition;
+import dev.tidemark.replica.LeaderProofs;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.virtual.FakeShard;
 import java.util.ArrayList;
@@ -27,7 +28,13 @@ class ColdFetchTest {
           shard,
           local.partitions,
           ReplicaSelector.LEADER,
-          new ReadGates(new ReadGates.Config(1, 50, 500), shard, new MetadataView(), null, null));
+          new ReadGates(
+              new ReadGates.Config(1, 50, 500),
+              shard,
+              new MetadataView(),
+              null,
+              LeaderProofs.NOT_NEEDED,
+              null));
   private final List<PartitionData> responses = new ArrayList<>();
   private PartitionLeader leader;
 

@@ -10,6 +10,7 @@ import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.replica.CommittedPartition;
 import dev.tidemark.replica.HeldBackground;
 import dev.tidemark.replica.HostedReplica;
+import dev.tidemark.replica.LeaderProofs;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.RoleListener;
 import dev.tidemark.replica.SingleReplica;
@@ -71,7 +72,13 @@ public final class LocalPartitions {
         shard,
         partitions,
         selector,
-        new ReadGates(new ReadGates.Config(1, 50, 500), shard, new MetadataView(), null, null),
+        new ReadGates(
+            new ReadGates.Config(1, 50, 500),
+            shard,
+            new MetadataView(),
+            null,
+            LeaderProofs.NOT_NEEDED,
+            null),
         () -> {
           throw new AssertionError("These partitions have no followers");
         });

@@ -111,6 +111,8 @@ public enum Probe {
 
   /** A request arrives while the leader's lease is expired. */
   LEASE_LAPSED,
+  /** A leader without a lease served a request after a replica round. */
+  PROVEN_BY_REPLICAS,
   /** A request waited for the lease, which was renewed in time. */
   LEASE_RENEWED_IN_TIME,
   /** A response is withheld because the lease expired before it was sent. */

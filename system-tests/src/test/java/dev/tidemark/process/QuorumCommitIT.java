@@ -54,7 +54,7 @@ class QuorumCommitIT {
 
   @Test
   void aNewClusterHasTheFeatureLevel() {
-    assertThat(run("feature list").out()).containsPattern("tidemark.version +3 +3");
+    assertThat(run("feature list").out()).containsPattern("tidemark.version +4 +4");
     assertThat(run("feature upgrade").requireSuccess().out()).contains("level 3");
   }
 

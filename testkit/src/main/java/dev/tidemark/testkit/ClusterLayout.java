@@ -147,6 +147,8 @@ final class ClusterLayout {
     all.put("replica.fetch.backoff.ms", "10");
     // Tests that advance time rely on these values, and a test JVM has longer pauses than a server.
     all.put("broker.session.timeout.ms", "9000");
+    // Tests that were written for earlier releases expect a leader to stop with its lease.
+    all.put("tidemark.leader.lease", "strict");
     all.put("broker.heartbeat.interval.ms", "2000");
     all.put("transaction.state.log.num.partitions", "3");
     all.put("transaction.state.log.replication.factor", String.valueOf(Math.min(plan.brokers, 3)));

@@ -68,6 +68,9 @@ final class ProduceRun {
             request.version() >= FIRST_VERSION_WITH_ZSTD,
             DecompressionBudget.onShard(Math.min(MAX_SHARD_BYTES, shardBytes)),
             DecompressionBudget.ofRequest(request.sizeInBytes()));
+    if (acks == 1) {
+      request.sendOnlyIf(() -> options.mayRespond(router));
+    }
   }
 
   /**

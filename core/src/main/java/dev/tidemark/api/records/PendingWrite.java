@@ -147,7 +147,7 @@ final class PendingWrite implements AppendListener {
     }
     if (error != Errors.NONE) {
       complete(unknownOutcome(error));
-    } else if (batch.options().acks() == 1 && !router.holdsLease()) {
+    } else if (!batch.options().mayRespond(router)) {
       complete(unknownOutcome(Errors.NOT_LEADER_OR_FOLLOWER));
     } else {
       complete(requireNonNull(appended));

@@ -6,6 +6,7 @@ import dev.tidemark.protocol.PrivateField;
 import dev.tidemark.protocol.ShardRouteField;
 import dev.tidemark.replica.FollowerFetch;
 import dev.tidemark.replica.ReplicaContext;
+import dev.tidemark.replica.ReplicaRounds;
 import dev.tidemark.shard.ShardPlacement.Share;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -82,11 +83,15 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
   private final ReplicationThrottle throttle;
   private final ReplicaContext context;
   private final Timers timers;
+  private final ReplicaRounds rounds;
+  private final Runnable wakeUp = this::respondIfRoundRequested;
   private final Map<PartitionKey, SessionPartition> partitions = new LinkedHashMap<>();
   private final ArrayDeque<SessionPartition> changed = new ArrayDeque<>();
   private final ThrottledPartitions throttled;
   private final List<SessionPartition> sentFinalEnd = new ArrayList<>();
   private final List<SessionPartition> unconfirmed = new ArrayList<>();
+  private long sentRound = ReplicaRounds.NONE;
+  private long confirmedRound = ReplicaRounds.NONE;
   private int sessionId;
   private int sessionEpoch;
   private int readsPerEvent = MAX_READS_PER_EVENT;
@@ -109,7 +114,9 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
       LedPartitions source,
       ReplicaSessionConfig config,
       ReplicationThrottle throttle,
-      ReplicaContext context) {
+      ReplicaContext context,
+      ReplicaRounds rounds) {
+    this.rounds = rounds;
     this.source = source;
     this.config = config;
     this.throttle = throttle;
@@ -160,9 +167,12 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
             isFull);
       }
     }
+    // Only now, so that it does not count for partitions that have left or have a new leader epoch.
+    confirmedRound = sentRound;
+    rounds.onConfirmed();
     waiting = request;
     waitingCallback = callback;
-    if (request.maxWaitMs() <= 0) {
+    if (request.maxWaitMs() <= 0 || rounds.isRequestedAfter(sentRound)) {
       respondNow();
     } else {
       respondIfEnough();
@@ -176,6 +186,17 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
     }
   }
 
+  private void respondIfRoundRequested() {
+    if (rounds.isRequestedAfter(sentRound)) {
+      respondNow();
+    }
+  }
+
+  @Override
+  public long confirmedRound() {
+    return confirmedRound;
+  }
+
   private void shortenWait() {
     if (waiting != null && shortWait == null) {
       shortWait = timers.schedule(SHORT_WAIT_MS, this::respondNow);
@@ -185,6 +206,7 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
   private Errors open(FetchRequestData request) {
     if (request.sessionEpoch() == FetchMetadata.INITIAL_EPOCH) {
       forgetAll();
+      rounds.addSession(wakeUp);
       sessionId = Math.max(1, sessionId + 1);
       sessionEpoch = FetchMetadata.nextEpoch(FetchMetadata.INITIAL_EPOCH);
       return Errors.NONE;
@@ -238,6 +260,8 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
     sentFinalEnd.clear();
     unconfirmed.clear();
     throttled.clear();
+    sentRound = ReplicaRounds.NONE;
+    confirmedRound = ReplicaRounds.NONE;
   }
 
   /**
@@ -256,6 +280,7 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
     endWait();
     forgetAll();
     sessionId = 0;
+    rounds.removeSession(wakeUp);
   }
 
   // --- waiting ---
@@ -483,6 +508,7 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
   }
 
   private void send(List<Part> parts) {
+    sentRound = rounds.next();
     ResponseCallback callback = waitingCallback;
     endWait();
     FetchResponseData response = new FetchResponseData().setSessionId(sessionId);

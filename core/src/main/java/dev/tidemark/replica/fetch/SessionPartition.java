@@ -9,6 +9,7 @@ import dev.tidemark.replica.FollowerFetch;
 import dev.tidemark.replica.LeaderObserver;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.ReplicaFetchResponse;
+import dev.tidemark.replica.ReplicaRounds;
 import java.io.IOException;
 import org.apache.kafka.common.message.FetchResponseData.EpochEndOffset;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
@@ -37,6 +38,9 @@ final class SessionPartition implements LeaderObserver {
 
     /** The session's next request must {@linkplain #confirm confirm} the partition's position. */
     void onUnconfirmed(SessionPartition partition);
+
+    /** The round that the session's latest request has confirmed. */
+    long confirmedRound();
   }
 
   final PartitionKey key;
@@ -132,6 +136,8 @@ final class SessionPartition implements LeaderObserver {
   /** Stops observing the leader. */
   void detach() {
     if (leader != null) {
+      leader.onRoundConfirmed(
+          request.replicaId(), confirmedRound(request.replicaId(), leader.leaderEpoch()));
       leader.removeObserver(this);
       leader = null;
     }
@@ -170,6 +176,13 @@ final class SessionPartition implements LeaderObserver {
       responseRequested = true;
       owner.onPartitionChanged(this);
     }
+  }
+
+  @Override
+  public long confirmedRound(int followerId, int leaderEpoch) {
+    return followerId == request.replicaId() && leaderEpoch == request.leaderEpoch()
+        ? owner.confirmedRound()
+        : ReplicaRounds.NONE;
   }
 
   private boolean isInSync(PartitionLeader partition) {

@@ -8,6 +8,7 @@ import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.replica.CommittedPartition;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.ReplicaMarks;
+import dev.tidemark.replica.ReplicaRounds;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
@@ -42,7 +43,11 @@ class DelayedFullFetchTest implements LedPartitions {
     leader = brokers.leaders.get(0);
     session =
         new ReplicaFetchSession(
-            this, ReplicaSessionConfig.defaults(), brokers.leaderThrottle, brokers.context(1));
+            this,
+            ReplicaSessionConfig.defaults(),
+            brokers.leaderThrottle,
+            brokers.context(1),
+            new ReplicaRounds(brokers.context(1).clock(), brokers.context(1).timers()));
   }
 
   private FetchRequestData request() {

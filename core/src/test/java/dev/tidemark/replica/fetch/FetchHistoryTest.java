@@ -6,6 +6,7 @@ import dev.tidemark.log.LogConfig;
 import dev.tidemark.replica.CommittedPartition;
 import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.replica.ReplicaRounds;
 import dev.tidemark.replica.StoredRecord;
 import dev.tidemark.virtual.SeededRandomness;
 import dev.tidemark.virtual.VirtualTimers;
@@ -58,7 +59,8 @@ class FetchHistoryTest {
               },
               new ReplicaSessionConfig(random.nextInt(40), 4000),
               brokers.leaderThrottle,
-              brokers.context(1));
+              brokers.context(1),
+              new ReplicaRounds(brokers.context(1).clock(), timers));
       wire = new Wire(brokers, session);
       fetcher =
           new ReplicaFetcher(1, fetching, wire, brokers.followerThrottle(), brokers.context(2));

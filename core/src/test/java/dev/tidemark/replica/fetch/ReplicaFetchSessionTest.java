@@ -9,6 +9,7 @@ import dev.tidemark.replica.FetchHold;
 import dev.tidemark.replica.FollowerStep;
 import dev.tidemark.replica.LagRule;
 import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.replica.ReplicaRounds;
 import dev.tidemark.replica.StoredRecord;
 import dev.tidemark.virtual.VirtualTimers;
 import java.io.IOException;
@@ -49,7 +50,13 @@ class ReplicaFetchSessionTest {
             return Errors.NOT_LEADER_OR_FOLLOWER;
           }
         };
-    session = new ReplicaFetchSession(source, serving, brokers.leaderThrottle, brokers.context(1));
+    session =
+        new ReplicaFetchSession(
+            source,
+            serving,
+            brokers.leaderThrottle,
+            brokers.context(1),
+            new ReplicaRounds(brokers.context(1).clock(), brokers.context(1).timers()));
     wire = new Wire(brokers, session);
     fetcher = new ReplicaFetcher(1, fetching, wire, brokers.followerThrottle(), brokers.context(2));
     for (int i = 0; i < partitions; i++) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.replica.CommittedPartition;
 import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.replica.ReplicaRounds;
 import dev.tidemark.virtual.VirtualTimers;
 import java.io.IOException;
 import java.util.List;
@@ -40,7 +41,11 @@ class ThrottledLeaderTest {
         };
     session =
         new ReplicaFetchSession(
-            source, ReplicaSessionConfig.defaults(), brokers.leaderThrottle, brokers.context(1));
+            source,
+            ReplicaSessionConfig.defaults(),
+            brokers.leaderThrottle,
+            brokers.context(1),
+            new ReplicaRounds(brokers.context(1).clock(), brokers.context(1).timers()));
     wire = new Wire(brokers, session);
     ReplicaFetcher fetcher =
         new ReplicaFetcher(

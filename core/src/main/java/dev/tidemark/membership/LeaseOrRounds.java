@@ -1,0 +1,202 @@
+package dev.tidemark.membership;
+
+import dev.tidemark.env.Probe;
+import dev.tidemark.env.Shard;
+import dev.tidemark.replica.LeaderProofs;
+import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.replica.ReplicaRounds;
+import dev.tidemark.shard.ShardCalls;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Proves the leaders of one shard by the broker's lease, or else by replica rounds.
+ *
+ * <p>From the first request that finds no lease until the renewal, a timer keeps rounds going, so
+ * that most requests find a recent one. A leader without one makes requests wait only at the start
+ * of that period, when the renewal or a first round is likely to come. Later it rejects them at
+ * once, or it would delay the other partitions of their connections.
+ */
+public final class LeaseOrRounds implements LeaderProofs {
+  /** How long a confirmed round counts as recent, from its start. */
+  private static final long RECENT_MS = 1_000;
+
+  private static final long TICK_MS = 100;
+
+  /** A longer gap between two ticks means that this shard, and not its followers, was silent. */
+  private static final long PAUSE_MS = 400;
+
+  private record Waiter(long minRound, Consumer<Boolean> done) {}
+
+  private final LeaderLease lease;
+  private final Runnable requestRenewal;
+  private final ReplicaRounds rounds;
+  private final Predicate<String> allowsUncleanElection;
+  private final Consumer<Consumer<PartitionLeader>> forEachLeader;
+  private final Shard shard;
+  private final Map<PartitionLeader, ArrayDeque<Waiter>> waiting = new LinkedHashMap<>();
+
+  private long lastTickMs;
+  private long graceStartMs;
+  private boolean isTicking;
+  private boolean isCheckScheduled;
+
+  /** {@code allowsUncleanElection} tests a topic's name. */
+  public LeaseOrRounds(
+      LeaderLease lease,
+      ReplicaRounds rounds,
+      Predicate<String> allowsUncleanElection,
+      Consumer<Consumer<PartitionLeader>> forEachLeader,
+      ShardCalls<?> shards) {
+    ShardCalls<LeaderLease> grantor = shards.with(any -> lease);
+    this.lease = lease;
+    this.requestRenewal = () -> grantor.run(0, LeaderLease::requestRenewal);
+    this.rounds = rounds;
+    this.forEachLeader = forEachLeader;
+    this.allowsUncleanElection = allowsUncleanElection;
+    this.shard = shards.shard(shards.here());
+    rounds.setListener(this::scheduleCheck);
+    lease.whenGranted(() -> shard.execute(this::check));
+  }
+
+  @Override
+  public boolean holdsLease() {
+    return lease.isHeld(nowMs());
+  }
+
+  @Override
+  public boolean isStrict() {
+    return lease.isStrict();
+  }
+
+  @Override
+  public boolean mayServe(PartitionLeader leader) {
+    if (holdsLease()) {
+      return true;
+    }
+    if (!isStrict()) {
+      startTicking();
+    }
+    return hasRecentRound(leader);
+  }
+
+  /** An unclean election's winner is not among the replicas that confirm. */
+  private boolean hasRecentRound(PartitionLeader leader) {
+    return !isStrict()
+        && leader.hasConfirmedRound(rounds.startedWithin(RECENT_MS))
+        && !allowsUncleanElection.test(leader.log().id().topic());
+  }
+
+  @Override
+  public boolean awaitProof(PartitionLeader leader, Round round, Consumer<Boolean> done) {
+    if (isStrict() || holdsLease()) {
+      return false;
+    }
+    boolean waits = mayServe(leader) ? round == Round.NEW : mayBeProvenSoon(leader);
+    if (waits) {
+      startTicking();
+      long next = rounds.request();
+      waiting
+          .computeIfAbsent(leader, key -> new ArrayDeque<>())
+          .add(new Waiter(round == Round.NEW ? next : ReplicaRounds.NONE, done));
+    }
+    return waits;
+  }
+
+  @Override
+  public boolean needsCommit(PartitionLeader leader) {
+    // Starts before the lease ends, since an acks=1 response could not be sent after that.
+    if (isStrict() || !lease.isEnding(nowMs())) {
+      return false;
+    }
+    boolean awaitsCommit = hasRecentRound(leader);
+    if (awaitsCommit) {
+      startTicking();
+    }
+    return awaitsCommit;
+  }
+
+  private boolean mayBeProvenSoon(PartitionLeader leader) {
+    long nowMs = nowMs();
+    if (nowMs - lastTickMs > PAUSE_MS) {
+      graceStartMs = nowMs;
+    }
+    return !leader.isStopped()
+        && !isStrict()
+        && (nowMs < graceStartMs + lease.renewalWaitMs(graceStartMs)
+            || lease.electionWaitMs(graceStartMs, nowMs) > 0);
+  }
+
+  private void startTicking() {
+    if (!isTicking) {
+      lastTickMs = nowMs();
+      graceStartMs = lastTickMs;
+      shard.timers().schedule(TICK_MS, this::tick);
+      isTicking = true;
+      Probe.LEASE_LAPSED.reached();
+      long unused = rounds.request();
+      requestRenewal.run();
+    }
+  }
+
+  private void tick() {
+    isTicking = !waiting.isEmpty() || (!isStrict() && lease.isEnding(nowMs()));
+    if (!isTicking) {
+
+      return;
+    }
+    shard.timers().schedule(TICK_MS, this::tick);
+    long nowMs = nowMs();
+    if (nowMs - lastTickMs > PAUSE_MS || lease.isHeld(nowMs)) {
+      graceStartMs = nowMs;
+    }
+    lastTickMs = nowMs;
+    long unused = rounds.request();
+    check();
+    forEachLeader.accept(this::failWritesIfUnproven);
+  }
+
+  /** Lets the clients of a deposed leader move on, instead of waiting for their request timeout. */
+  private void failWritesIfUnproven(PartitionLeader leader) {
+    if (leader.awaitsCommit() && !mayServe(leader) && !mayBeProvenSoon(leader)) {
+      leader.failUncommitted();
+    }
+  }
+
+  /** Uses a later event, since a waiter may append to a leader that is handling a Fetch. */
+  private void scheduleCheck() {
+    if (!waiting.isEmpty() && !isCheckScheduled) {
+      shard.execute(this::check);
+      isCheckScheduled = true;
+    }
+  }
+
+  private void check() {
+    isCheckScheduled = false;
+    new LinkedHashMap<>(waiting).forEach(this::complete);
+    waiting.values().removeIf(ArrayDeque::isEmpty);
+  }
+
+  private void complete(PartitionLeader leader, ArrayDeque<Waiter> queue) {
+    // Leaves out the waiters that the callbacks add.
+    for (int left = queue.size(); left > 0; left--) {
+      boolean isRecent = hasRecentRound(leader);
+      boolean byRound = isRecent && leader.hasConfirmedRound(queue.element().minRound);
+      boolean isProven = byRound || (holdsLease() && !leader.isStopped());
+      if (!isProven && (isRecent || mayBeProvenSoon(leader))) {
+        return;
+      }
+      if (byRound) {
+        Probe.PROVEN_BY_REPLICAS.reached();
+      }
+      queue.remove().done.accept(isProven);
+    }
+  }
+
+  private long nowMs() {
+    return shard.clock().monotonicMs();
+  }
+}
