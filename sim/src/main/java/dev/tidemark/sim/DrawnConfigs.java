@@ -25,6 +25,7 @@ final class DrawnConfigs {
           "replica.high.watermark.checkpoint.interval.ms 100 1000 30000",
           "tidemark.controller.batch.partitions 1 2 4",
           "tidemark.fencing.fast off",
+          "tidemark.leader.lease strict",
           "tidemark.lost.tail.max.bytes 0 2000",
           "tidemark.read.wait.ms 0 500",
           "tidemark.replica.hw.linger.ms 0 200",

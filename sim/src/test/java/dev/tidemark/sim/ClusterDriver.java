@@ -340,7 +340,8 @@ final class ClusterDriver {
   }
 
   Uuid topicId(String topic) {
-    return Objects.requireNonNull(controller.insight().committed().topics().getTopic(topic)).id();
+    ClusterNode node = controller.isRunning() ? controller : broker(1);
+    return Objects.requireNonNull(node.insight().committed().topics().getTopic(topic)).id();
   }
 
   List<Integer> isr(String topic) {

@@ -53,6 +53,7 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
   private static final String METADATA = "__cluster_metadata-0";
 
   private final Violations violations;
+  private final Map<String, LeaderTerms> terms = new HashMap<>();
   private final CommittedMetadata metadata;
   private final Completeness completeness;
   private final ReadChecks reads;
@@ -331,9 +332,15 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
     histories.put(topic + "-" + partition, history);
   }
 
+  /** Only for a topic that is never recreated. */
+  LeaderTerms termsOf(String topic, int partition) {
+    return terms.computeIfAbsent(topic + "-" + partition, name -> new LeaderTerms());
+  }
+
   void onEpochStart(ReplicaTracker leader, int nodeId, int leaderEpoch, long startOffset) {
     LogId id = leader.log.id();
     requireUnavoidable(id, leader.model.onLeader(leaderEpoch, leader.log));
+    termsOf(id.topic(), id.partition()).add(nodeId, leaderEpoch, startOffset, violations.nowMs());
     PartitionHistory history = histories.get(id.dirName());
     if (history != null) {
       history.epochStarts(nodeId, leaderEpoch, startOffset, violations.nowMs());

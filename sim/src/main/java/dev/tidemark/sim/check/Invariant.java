@@ -56,7 +56,10 @@ public enum Invariant {
   NO_EPOCH_STORM,
   /** At most one node may respond as the leader of a partition at any moment. */
   ONE_LEADER,
-  /** A response that only a leader may give is sent only while the node's lease is valid. */
+  /**
+   * A response that only a leader may give is sent under the lease, or else no successor had
+   * started when its request was sent. A strict lease allows only the former.
+   */
   ANSWER_UNDER_LEASE,
   /**
    * On a topic that syncs, a replica's records below its high watermark would survive a power loss.

@@ -29,7 +29,7 @@ public final class PartitionHistory {
   private final Map<Long, String> acknowledged = new LinkedHashMap<>();
   private final Set<String> acknowledgedDuplicate = new LinkedHashSet<>();
   private final Map<String, Appended> leaderOnlyAcks = new LinkedHashMap<>();
-  private final List<LedEpoch> ledEpochs = new ArrayList<>();
+  private final LeaderTerms terms = new LeaderTerms();
   private final Map<Long, String> seen = new LinkedHashMap<>();
   private final Set<String> unorderedWriters = new HashSet<>();
   private final List<LeaderObservation> leaderResponses = new ArrayList<>();
@@ -122,12 +122,7 @@ public final class PartitionHistory {
 
   /** For a response that may have been in flight while its broker restarted and led again. */
   public void acknowledgedByLeader(int broker, long offset, String key, long sentAtMs) {
-    int epoch = -1;
-    for (LedEpoch one : ledEpochs) {
-      if (one.broker == broker && one.startOffset <= offset && one.atMs <= sentAtMs) {
-        epoch = one.leaderEpoch;
-      }
-    }
+    int epoch = terms.epochOf(broker, offset, sentAtMs);
     leaderOnlyAcks.put(key, new Appended(broker, epoch, offset));
   }
 
@@ -136,10 +131,12 @@ public final class PartitionHistory {
    * so the epoch of an acknowledgment is derived from these.
    */
   void epochStarts(int broker, int leaderEpoch, long startOffset, long atMs) {
-    ledEpochs.add(new LedEpoch(broker, leaderEpoch, startOffset, atMs));
+    terms.add(broker, leaderEpoch, startOffset, atMs);
   }
 
-  private record LedEpoch(int broker, int leaderEpoch, long startOffset, long atMs) {}
+  public LeaderTerms terms() {
+    return terms;
+  }
 
   /** Records that a consumer received a record. */
   public void seen(long offset, String key) {

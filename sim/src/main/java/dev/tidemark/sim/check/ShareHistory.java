@@ -286,4 +286,8 @@ public final class ShareHistory {
         .findFirst()
         .orElseThrow();
   }
+
+  public LeaderTerms termsOf(int partition) {
+    return checks.termsOf(group.topic(), partition);
+  }
 }

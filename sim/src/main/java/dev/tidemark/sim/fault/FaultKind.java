@@ -126,7 +126,9 @@ public enum FaultKind {
   CHANGE_VOTERS(Lane.VOTERS),
 
   /** Replicas are moved between the log directories of their broker. */
-  MOVE_LOG_DIR(Lane.MOVES);
+  MOVE_LOG_DIR(Lane.MOVES),
+  /** The control shards of all voters stall, often for longer than a lease. */
+  NO_QUORUM(Lane.METADATA);
 
   /** Faults of one lane run one at a time; different lanes run concurrently. */
   enum Lane {
@@ -156,7 +158,7 @@ public enum FaultKind {
 
   /** Whether the fault targets the leader of a partition rather than any node. */
   boolean isAimedAtLeaders() {
-    return this == FREEZE || this == FREEZE_AND_KILL || this == ISOLATE_LEADER;
+    return this == FREEZE || this == FREEZE_AND_KILL || this == ISOLATE_LEADER || this == NO_QUORUM;
   }
 
   Lane lane() {

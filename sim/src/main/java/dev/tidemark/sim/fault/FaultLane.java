@@ -217,7 +217,9 @@ final class FaultLane {
       case LATE_FRAMES -> links.late(one, other);
       case STALL_SHARD -> stallShard(one.dataShards(), durationMs);
       case PAUSE_BACKGROUND -> pauseBackground(nodes, durationMs);
-      case STALE_METADATA -> metadata.stall(one, durationMs);
+      case STALE_METADATA -> metadata.stall(List.of(one), durationMs);
+      case NO_QUORUM ->
+          metadata.stall(nodes.stream().filter(ClusterNode::isVoter).toList(), durationMs);
       case LATE_METADATA -> metadata.delay(one, durationMs);
       case REPEATED_METADATA -> metadata.repeatStates(one, durationMs);
       case REPEATED_REQUESTS -> metadata.repeatRequests(durationMs);

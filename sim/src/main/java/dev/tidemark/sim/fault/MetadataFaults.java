@@ -49,13 +49,13 @@ final class MetadataFaults {
     this.onDone = onDone;
   }
 
-  void stall(ClusterNode node, int durationMs) {
-    node.stallMetadata(true);
+  void stall(List<ClusterNode> nodes, int durationMs) {
+    nodes.forEach(node -> node.stallMetadata(true));
     context.after(
         durationMs,
         "metadata come again",
         () -> {
-          node.stallMetadata(false);
+          nodes.forEach(node -> node.stallMetadata(false));
           onDone.run();
         });
   }

@@ -88,7 +88,10 @@ public final class AtMostOnceWriter {
       PartitionHistory history = histories.get(partition);
       history.acknowledgedByLeader(leader, offset, key, client.responseSentAtMs());
       if (acks == 1) {
-        long unused = client.requireLease(leader, history);
+        long unused = client.requireLeader(leader, history, 0);
+        if (!client.wasSentUnderLease()) {
+          history.acknowledged(offset, key); // it must be as safe as with acks=all
+        }
       }
     }
     client.refresh();

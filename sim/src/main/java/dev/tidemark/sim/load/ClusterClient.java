@@ -1,11 +1,13 @@
 package dev.tidemark.sim.load;
 
+import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.freshness.ContractRead;
 import dev.tidemark.freshness.RecordResult;
 import dev.tidemark.protocol.PeerConnection;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.sim.SimulatedCluster;
 import dev.tidemark.sim.check.Invariant;
+import dev.tidemark.sim.check.LeaderTerms;
 import dev.tidemark.sim.check.PartitionHistory;
 import dev.tidemark.sim.fault.EventExceptions;
 import dev.tidemark.virtual.Departure;
@@ -60,6 +62,8 @@ final class ClusterClient {
   private final Map<Integer, Leader> leaders = new TreeMap<>();
   private Uuid topicId = Uuid.ZERO_UUID;
   private long refreshAtNs;
+  private long requestSentNs; // of the response being handled
+
   private Set<Errors> expected = Set.of();
 
   private record Leader(int nodeId, int epoch) {}
@@ -222,6 +226,7 @@ final class ClusterClient {
       long timeoutMs,
       Consumer<@Nullable ApiMessage> then) {
     Set<Errors> allowed = expected;
+    long sentNs = nowNs();
     peer.send(
         api,
         (short) version,
@@ -230,6 +235,7 @@ final class ClusterClient {
         new PeerConnection.ResponseHandler() {
           @Override
           public void onResponse(ApiMessage response) {
+            requestSentNs = sentNs;
             for (Errors error : ResponseErrors.unexplained(response, allowed)) {
               cluster.violations.add(
                   Invariant.WRONG_ERROR,
@@ -251,18 +257,33 @@ final class ClusterClient {
   }
 
   /**
-   * Checks that the response being handled was sent while the node had its lease.
-   *
-   * @return when the response was sent
+   * Whether the response being handled left its node under the lease, or else the node's lease is
+   * not strict and the node had no successor {@code toleranceMs} before the request was sent.
    */
-  long requireLease(int nodeId, PartitionHistory history) {
+  boolean wasSentByLeader(int nodeId, LeaderTerms terms, long toleranceMs) {
+    return wasSentUnderLease()
+        || (!isStrict(nodeId)
+            && !terms.wasDeposed(
+                nodeId, TimeUnit.NANOSECONDS.toMillis(requestSentNs) - toleranceMs));
+  }
+
+  private boolean isStrict(int nodeId) {
+    return cluster.node(nodeId).config(SupportedConfigs.TIDEMARK_LEADER_LEASE).equals("strict");
+  }
+
+  /**
+   * Checks {@link #wasSentByLeader}, and returns the time at or after which the node must have led.
+   */
+  long requireLeader(int nodeId, PartitionHistory history, long toleranceMs) {
     Departure departure = network.departure();
-    if (!departure.underLease()) {
+    if (!wasSentByLeader(nodeId, history.terms(), toleranceMs)) {
       history.violation(
           "%s: node %d responded to %s as the leader at %,d ns, after its lease had expired"
               .formatted(Invariant.ANSWER_UNDER_LEASE.word(), nodeId, name, departure.atNs()));
     }
-    return departure.atNs();
+    return isStrict(nodeId)
+        ? departure.atNs()
+        : requestSentNs - TimeUnit.MILLISECONDS.toNanos(toleranceMs);
   }
 
   /** Checks the error of a read through the operations behind the HTTP API. */

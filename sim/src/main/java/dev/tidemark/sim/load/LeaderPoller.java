@@ -98,7 +98,7 @@ public final class LeaderPoller {
           int partition = one.partitionIndex();
           int epoch = one.leaderEpoch();
           PartitionHistory history = histories.get(partition);
-          long sentNs = client.requireLease(nodeId, history);
+          long sentNs = client.requireLeader(nodeId, history, 0);
           history.onLeaderResponse(
               new LeaderObservation(nodeId, epoch, one.offset(), sentNs, receivedNs));
           if (requestEpochs[partition] != NO_EPOCH && requestEpochs[partition] != epoch) {

@@ -14,14 +14,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends long-polling Fetch requests, with the leader epoch, to one node for the partitions that it
- * leads. If the node has lost leadership by the time a request completes, it must not send a
- * successful response.
+ * leads. A node that has neither its lease nor a recent round must not send a successful response.
  */
 public final class LongPollReader {
   private static final int MIN_WAIT_MS = 4_000;
   private static final int MAX_EXTRA_WAIT_MS = 8_000;
   private static final int UNREACHABLE_BYTES = 1 << 24;
   private static final int MAX_PAUSE_MS = 200;
+
+  /** The age of a round that still allows a Fetch, with an allowance for clock drift. */
+  private static final int RECENT_ROUND_MS = 1_010;
 
   private final ClusterClient client;
   private final ClusterNode node;
@@ -70,7 +72,7 @@ public final class LongPollReader {
   private void onResponse(int partition, int epoch, @Nullable ApiMessage response) {
     FetchResponseData.PartitionData data = PartitionFetch.data(response);
     if (data != null && data.errorCode() == Errors.NONE.code()) {
-      long sentNs = client.requireLease(node.id(), histories.get(partition));
+      long sentNs = client.requireLeader(node.id(), histories.get(partition), RECENT_ROUND_MS);
       histories
           .get(partition)
           .onLeaderResponse(

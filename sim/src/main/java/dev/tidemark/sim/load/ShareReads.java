@@ -204,7 +204,7 @@ final class ShareReads {
       }
       client.refresh();
     } else if (!data.acquiredRecords().isEmpty()) {
-      if (!client.wasSentUnderLease()) {
+      if (!client.wasSentByLeader(node.id(), history.termsOf(data.partitionIndex()), 0)) {
         history.violation(
             Invariant.ANSWER_UNDER_LEASE,
             "node %d delivered records after its lease had expired".formatted(node.id()));

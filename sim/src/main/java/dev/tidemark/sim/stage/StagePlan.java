@@ -39,9 +39,12 @@ public record StagePlan(
   /** The configs of all nodes: first the brokers, then the controller. */
   List<Map<String, String>> nodes() {
     List<Map<String, String>> all = new ArrayList<>(brokers);
+    all.replaceAll(HashMap::new);
+    // Scenario files of earlier releases expect a leader to stop with its lease.
+    all.forEach(broker -> broker.putIfAbsent("tidemark.leader.lease", "strict"));
     if (all.size() == 1) {
       // A scenario cannot move the controller's clock, so a single broker's stands for the time.
-      all.set(0, new HashMap<>(all.get(0)));
+
       all.get(0).putIfAbsent("tidemark.clock.skew.max.ms", "0");
     }
     all.add(controller);
