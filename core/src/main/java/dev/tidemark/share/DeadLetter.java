@@ -60,6 +60,16 @@ record DeadLetter(ShareGroupDLQRecordParameter range, long offset) {
     }
   }
 
+  /** A copy of a batch that passes any topic's limits on timestamps. */
+  static MemoryRecords withoutTimestamps(MemoryRecords batch) {
+    List<SimpleRecord> records = new ArrayList<>();
+    for (Record one : batch.records()) {
+      records.add(
+          new SimpleRecord(RecordBatch.NO_TIMESTAMP, one.key(), one.value(), one.headers()));
+    }
+    return MemoryRecords.withRecords(Compression.NONE, records.toArray(SimpleRecord[]::new));
+  }
+
   private Header[] headers() {
     List<Header> headers = new ArrayList<>();
     headers.add(header("topic", range.topicIdPartition().topic()));

@@ -160,6 +160,11 @@ final class DeadLetters implements ShareGroupDLQManager {
                 Math.max(1, count / 2),
                 hasCopies && count > 1,
                 failures); // at last, only the headers
+          } else if (result.is(Errors.INVALID_TIMESTAMP)
+              && batch.firstBatch().maxTimestamp() >= 0) {
+            // One of the two clocks is wrong, and waiting for its repair would stop the partition.
+            warn("lose their timestamps; check the brokers' clocks", result.messageWithFallback());
+            write(DeadLetter.withoutTimestamps(batch), hasCopies, failures);
           } else if (mayPass(result.error())) {
             if (failures >= SILENT_FAILURES) {
               warn("are delayed", result.messageWithFallback());

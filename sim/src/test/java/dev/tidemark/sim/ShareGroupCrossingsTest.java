@@ -31,6 +31,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Share groups together with silent members, changed configs, deletions, quotas and a small heap.
@@ -162,6 +164,24 @@ class ShareGroupCrossingsTest extends ShareGroupFixture {
     LinkedClusters.setState(cluster, "dlq.t", "writable");
 
     cluster.await(() -> cluster.endOffset(1, "dlq.t") == 5);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 7200000", "3, -7200000"})
+  void aWrongClockLosesNoLetter(int broker, long jumpMs) throws IOException {
+    start(3, Map.of());
+    addQueueOn(3);
+    configure("errors.deadletterqueue.copy.record.enable", true);
+    produce(2);
+    ShareClient a = member("a");
+    next(a, 1);
+    cluster.broker(broker).machine().clock().jumpWallMs(jumpMs);
+
+    a.acknowledge(1, 0, 1, REJECT);
+    cluster.runForMs(1_000);
+
+    assertThat(cluster.read(3, "dlq.t")).containsExactly("v0", "v1");
+    assertThat(a.progress(1).get(1)).isZero();
   }
 
   @Test
