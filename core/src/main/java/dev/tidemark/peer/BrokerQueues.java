@@ -4,12 +4,10 @@ import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.protocol.PeerConnection;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.Iterator;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.message.ProduceResponseData;
@@ -18,20 +16,20 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerRegistration;
+import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Batches work for other brokers, with one connection and at most one request in flight per broker.
- * Owned by the data shard.
+ * Batches work for other brokers, in {@link Lanes}. Each request in flight has a connection of its
+ * own, because a broker responds in order. Owned by the data shard.
  *
  * @param <T> the type of the queued items
  */
 public final class BrokerQueues<T> implements MetadataListener {
   private static final long REQUEST_TIMEOUT_MS = 10_000;
-  private static final int MAX_BATCH = 1_000;
 
   /** Turns a batch into a request, and its response into results. */
-  public interface Codec<T> {
+  public interface Codec<T> extends Batching<T> {
     ApiMessage request(List<T> batch);
 
     short version(ApiKeys api);
@@ -41,8 +39,16 @@ public final class BrokerQueues<T> implements MetadataListener {
      * may still have taken effect.
      */
     void onResponse(List<T> batch, @Nullable ApiMessage response);
+  }
 
-    /** Two items with the same key never share a request. */
+  /** Which items may share a request. */
+  public interface Batching<T> {
+    /** Items of different owners never share a request, and do not wait for each other. */
+    default Object owner(T item) {
+      return "";
+    }
+
+    /** Two items with the same key have one owner, and are sent one after the other. */
     Object key(T item);
 
     /** Whether {@code item} may be in the request that starts with {@code first}. */
@@ -65,13 +71,14 @@ public final class BrokerQueues<T> implements MetadataListener {
     peers.view().addListener(this);
   }
 
-  public void add(int brokerId, T item) {
-    Destination destination = destinations.computeIfAbsent(brokerId, Destination::new);
-    destination.queued.add(item);
-    if (!destination.busy) {
+  /** Queues an item for the leader of {@code partition}, on whose ISR the response depends. */
+  public void add(PartitionRegistration partition, T item) {
+    Destination destination = destinations.computeIfAbsent(partition.leader, Destination::new);
+    destination.lanes.add(Arrays.stream(partition.isr).sorted().boxed().toList(), item);
+    if (!destination.scheduled) {
       // The delay lets the rest of this event's items join the batch.
       peers.shard().execute(destination::send);
-      destination.busy = true;
+      destination.scheduled = true;
     }
   }
 
@@ -93,13 +100,13 @@ public final class BrokerQueues<T> implements MetadataListener {
     List.copyOf(destinations.values()).forEach(Destination::closeIfOutdated);
   }
 
-  private final class Destination implements PeerConnection.ResponseHandler {
+  private final class Destination {
     private final int brokerId;
-    private final ArrayDeque<T> queued = new ArrayDeque<>();
-    private List<T> inFlight = List.of();
-    private @Nullable PeerConnection connection;
+    private final Lanes<T> lanes = new Lanes<>(codec);
+    private final List<PeerConnection> busy = new ArrayList<>();
+    private final ArrayDeque<PeerConnection> idle = new ArrayDeque<>();
     private @Nullable Endpoint connectedTo;
-    private boolean busy;
+    private boolean scheduled;
 
     Destination(int brokerId) {
       this.brokerId = brokerId;
@@ -113,78 +120,92 @@ public final class BrokerQueues<T> implements MetadataListener {
     }
 
     void closeIfOutdated() {
-      PeerConnection old = connection;
-      if (old != null && !Objects.equals(connectedTo, endpoint())) {
-        connection = null;
-        old.failAndClose();
+      if (!Objects.equals(connectedTo, endpoint())) {
+        connectedTo = endpoint();
+        closeIdle();
+        List<PeerConnection> old = List.copyOf(busy);
+        busy.clear();
+        old.forEach(PeerConnection::failAndClose);
+      }
+    }
+
+    private void closeIdle() {
+      while (!idle.isEmpty()) {
+        idle.pop().close();
       }
     }
 
     void send() {
-      busy = !queued.isEmpty();
-      if (!busy) {
-        return;
-      }
+      scheduled = false;
       closeIfOutdated();
-      inFlight = takeBatch();
-      Endpoint to = endpoint();
+      for (Lanes.Batch<T> batch = lanes.poll(); batch != null; batch = lanes.poll()) {
+        send(batch);
+      }
+    }
+
+    private void send(Lanes.Batch<T> batch) {
+      Endpoint to = connectedTo;
       if (to == null) {
-        finish(null);
+        new Call(batch, null).finish(null);
         return;
       }
-      if (connection == null) {
-        connectedTo = to;
-
-        connection =
-            new PeerConnection(
-                peers.dialer(), peers.shard().timers(), clientId, to.host(), to.port());
-      }
-      ApiMessage request = codec.request(inFlight);
+      PeerConnection connection =
+          idle.isEmpty()
+              ? new PeerConnection(
+                  peers.dialer(), peers.shard().timers(), clientId, to.host(), to.port())
+              : idle.pop();
+      busy.add(connection);
+      Call call = new Call(batch, connection);
+      ApiMessage request = codec.request(batch.items());
       ApiKeys api = ApiKeys.forId(request.apiKey());
-      connection.send(api, codec.version(api), request, REQUEST_TIMEOUT_MS, this);
+      connection.send(api, codec.version(api), request, REQUEST_TIMEOUT_MS, call);
     }
 
-    private List<T> takeBatch() {
-      List<T> batch = new ArrayList<>();
-      Set<Object> keys = new HashSet<>();
-      for (Iterator<T> items = queued.iterator(); items.hasNext() && batch.size() < MAX_BATCH; ) {
-        T item = items.next();
-        if (keys.add(codec.key(item))
-            && (batch.isEmpty() || codec.canShareRequest(batch.get(0), item))) {
-          batch.add(item);
-          items.remove();
+    /** A request in flight. */
+    private final class Call implements PeerConnection.ResponseHandler {
+      private final Lanes.Batch<T> batch;
+      private final @Nullable PeerConnection connection;
+
+      Call(Lanes.Batch<T> batch, @Nullable PeerConnection connection) {
+        this.batch = batch;
+        this.connection = connection;
+      }
+
+      @Override
+      public void onResponse(ApiMessage response) {
+        finish(response);
+      }
+
+      @Override
+      public void onFailed(PeerConnection.Failure failure) {
+        // Otherwise the lane's items, and half-open connections, would time out one after another.
+        // The callers retry the failed items.
+        List<T> overdue = List.of();
+        if (failure == PeerConnection.Failure.TIMED_OUT) {
+          overdue = lanes.drainBehind(batch);
+          closeIdle();
         }
+        finish(null);
+        codec.onResponse(overdue, null);
       }
-      return batch;
-    }
 
-    @Override
-    public void onResponse(ApiMessage response) {
-      finish(response);
-    }
-
-    @Override
-    public void onFailed(PeerConnection.Failure failure) {
-      // A timeout fails the whole queue; otherwise items with the same key would time out one after
-      // another. The callers retry the failed items.
-      List<T> overdue = List.of();
-      if (failure == PeerConnection.Failure.TIMED_OUT) {
-        overdue = List.copyOf(queued);
-        queued.clear();
+      void finish(@Nullable ApiMessage response) {
+        // A request that is sent to a muted connection times out, and still takes effect.
+        if (response instanceof ProduceResponseData produced && produced.throttleTimeMs() > 0) {
+          peers.shard().timers().schedule(produced.throttleTimeMs(), this::release);
+        } else {
+          peers.shard().execute(this::release);
+        }
+        codec.onResponse(batch.items(), response);
       }
-      finish(null);
-      codec.onResponse(overdue, null);
-    }
 
-    private void finish(@Nullable ApiMessage response) {
-      // A request that is sent to a muted connection times out, and still takes effect.
-      if (response instanceof ProduceResponseData produced && produced.throttleTimeMs() > 0) {
-        peers.shard().timers().schedule(produced.throttleTimeMs(), this::send);
-      } else {
-        peers.shard().execute(this::send);
+      private void release() {
+        lanes.finish(batch);
+        if (connection != null && busy.remove(connection)) {
+          idle.push(connection);
+        }
+        send();
       }
-      codec.onResponse(inFlight, response);
-      inFlight = List.of();
     }
   }
 }

@@ -8,6 +8,7 @@ import dev.tidemark.peer.BrokerRequests;
 import dev.tidemark.peer.InterBroker;
 import java.util.List;
 import java.util.function.Consumer;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
@@ -68,9 +69,9 @@ final class DeadLetterTopics {
           ACKS_ALL,
           TIMEOUT_MS,
           result -> {
-            if (result instanceof RecordResult.Redirect redirect) {
+            if (result instanceof RecordResult.Redirect) {
               requests.send(
-                  redirect.leaderId(),
+                  new TopicPartition(topic, partition),
                   request(topic, partition, batch),
                   response -> done.accept(errorOf(response)));
             } else {

@@ -61,20 +61,22 @@ final class LatestOffsets {
             byLeader.computeIfAbsent(state.leader, id -> new ArrayList<>()).add(partition);
           }
         });
-    byLeader.forEach(
-        (leader, partitions) ->
-            requests.send(
-                leader,
-                request(partitions),
-                response -> {
-                  Map<TopicPartition, OffsetResponse> found = results(response);
-                  for (TopicPartition one : partitions) {
-                    requireNonNull(wanted.get(one))
-                        .complete(
-                            found.getOrDefault(
-                                one, new OffsetResponse(-1, Errors.NETWORK_EXCEPTION)));
-                  }
-                }));
+    byLeader
+        .values()
+        .forEach(
+            partitions ->
+                requests.send(
+                    partitions.get(0),
+                    request(partitions),
+                    response -> {
+                      Map<TopicPartition, OffsetResponse> found = results(response);
+                      for (TopicPartition one : partitions) {
+                        requireNonNull(wanted.get(one))
+                            .complete(
+                                found.getOrDefault(
+                                    one, new OffsetResponse(-1, Errors.NETWORK_EXCEPTION)));
+                      }
+                    }));
   }
 
   /** A consumer's lookup of a timestamp, under {@code read_uncommitted}. */

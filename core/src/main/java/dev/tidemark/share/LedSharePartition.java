@@ -65,6 +65,7 @@ final class LedSharePartition implements HighWatermarkListener {
   private Timers.@Nullable Timer expiry;
   private long expiryMs = Long.MAX_VALUE;
   private long countedInFlight;
+  private long countedEntries;
   private int unconfirmed;
   private boolean changed;
   private boolean wakeUpQueued;
@@ -122,7 +123,7 @@ final class LedSharePartition implements HighWatermarkListener {
   }
 
   void load() {
-    context.stats().addPartitions(1);
+    context.stats().addPartitions(group, 1);
     leader.addListener(this);
     run(
         () ->
@@ -166,7 +167,7 @@ final class LedSharePartition implements HighWatermarkListener {
             state,
             writer,
             deadLetters,
-            new ShareReader(events, leader, state, () -> changed = true));
+            new ShareReader(events, group, leader, state, () -> changed = true));
     changed = true;
   }
 
@@ -226,7 +227,7 @@ final class LedSharePartition implements HighWatermarkListener {
         parts.state.storeProgress();
         changed = true;
       }
-      count(parts.state.inFlightCount());
+      count(parts.state.inFlightCount(), parts.state.entryCount());
       scheduleExpiry();
       if (changed) {
         changed = false;
@@ -248,8 +249,9 @@ final class LedSharePartition implements HighWatermarkListener {
         && parts.deadLetters.isIdle();
   }
 
-  private void count(long inFlight) {
-    context.stats().addInFlight(inFlight - countedInFlight);
+  private void count(long inFlight, long entries) {
+    context.stats().addInFlight(group, inFlight - countedInFlight, entries - countedEntries);
+    countedEntries = entries;
     countedInFlight = inFlight;
   }
 
@@ -423,8 +425,8 @@ final class LedSharePartition implements HighWatermarkListener {
     closedWith = error;
     onClosed.run();
     leader.removeListener(this);
-    context.stats().addPartitions(-1);
-    count(0);
+    context.stats().addPartitions(group, -1);
+    count(0, 0);
     locks.close();
     List.copyOf(acknowledging).forEach(done -> complete(done, error));
     cancelExpiry();

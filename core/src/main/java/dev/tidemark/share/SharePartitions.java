@@ -102,7 +102,7 @@ public final class SharePartitions {
       } else if (partition != null) {
         partition.join(wanted.member(), wanted.settings());
         error = partition.failure();
-      } else if (context.stats().hasTooManyPartitions()) {
+      } else if (context.stats().hasTooManyPartitions(key.group)) {
         error = OUT_OF_HEAP;
       } else {
         partition =

@@ -22,6 +22,7 @@ final class ShareReader {
   private static final int MAX_STEPS = 4;
 
   private final PartitionEvents events;
+  private final String group;
   private final PartitionLeader leader;
   private final ShardSharePartition state;
   private final Runnable onLoaded;
@@ -35,10 +36,12 @@ final class ShareReader {
   /** {@code onLoaded} is called when a read no longer has to wait for the disk. */
   ShareReader(
       PartitionEvents events,
+      String group,
       PartitionLeader leader,
       ShardSharePartition state,
       Runnable onLoaded) {
     this.events = events;
+    this.group = group;
     this.leader = leader;
     this.state = state;
     this.onLoaded = onLoaded;
@@ -60,12 +63,14 @@ final class ShareReader {
     if (offset < 0 || offset >= end || (offset == fruitlessOffset && end == fruitlessEnd)) {
       return -1;
     }
-    return !state.isInFlight(offset) && events.context().stats().hasTooManyInFlight() ? -1 : offset;
+    return !state.isInFlight(offset) && events.context().stats().hasTooManyInFlight(group)
+        ? -1
+        : offset;
   }
 
   /** Whether only other partitions' records in flight keep this one from delivering. */
   boolean waitsForHeap(ShareSettings settings) {
-    return events.context().stats().hasTooManyInFlight()
+    return events.context().stats().hasTooManyInFlight(group)
         && state.inFlightCount() == 0
         && state.nextOffset() < endOffset(settings);
   }

@@ -67,7 +67,7 @@ final class ShareStateClient {
     } else if (partition.leader == peers.nodeId()) {
       callLocally(call, index, done);
     } else {
-      queues.add(partition.leader, new Pending(call, key, done));
+      queues.add(partition, new Pending(call, key, done));
     }
   }
 
@@ -157,7 +157,12 @@ final class ShareStateClient {
 
     @Override
     public boolean canShareRequest(Pending first, Pending one) {
-      return first.call.api() == one.call.api() && first.call.group().equals(one.call.group());
+      return first.call.api() == one.call.api();
+    }
+
+    @Override
+    public Object owner(Pending one) {
+      return one.call.group();
     }
   }
 }

@@ -9,15 +9,15 @@ import org.apache.kafka.server.share.acknowledge.ShareAcknowledgementBatch;
 public final class ShareStats {
   private static final int PARTITION_BYTES = 4_096;
 
-  /** For an offset with a state and a lock of its own, which any offset in flight may get. */
+  /** For an offset with a state and a lock of its own, which any unfinished offset may get. */
   private static final int OFFSET_BYTES = 200;
 
   private static final List<String> NO_LABELS = List.of();
 
-  private final long maxPartitions;
-  private final long maxInFlight;
+  private final GroupBudget partitions;
+  private final GroupBudget entries;
   private final long[] acknowledged = new long[AcknowledgeType.values().length + 1];
-  private long partitions;
+
   private long inFlight;
   private long expiredLocks;
   private long deadLetters;
@@ -25,24 +25,25 @@ public final class ShareStats {
 
   /** A third of {@code maxHeapBytes} is for partitions, and the rest for records in flight. */
   public ShareStats(long maxHeapBytes) {
-    this.maxPartitions = maxHeapBytes / 3 / PARTITION_BYTES;
-    this.maxInFlight = maxHeapBytes / 3 * 2 / OFFSET_BYTES;
+    this.partitions = new GroupBudget(maxHeapBytes / 3 / PARTITION_BYTES);
+    this.entries = new GroupBudget(maxHeapBytes / 3 * 2 / OFFSET_BYTES);
   }
 
-  boolean hasTooManyPartitions() {
-    return partitions >= maxPartitions;
+  boolean hasTooManyPartitions(String group) {
+    return !partitions.admits(group, 1);
   }
 
-  boolean hasTooManyInFlight() {
-    return inFlight >= maxInFlight;
+  boolean hasTooManyInFlight(String group) {
+    return !entries.admits(group, 1);
   }
 
-  void addPartitions(int change) {
-    partitions += change;
+  void addPartitions(String group, int change) {
+    partitions.add(group, change);
   }
 
-  void addInFlight(long change) {
-    inFlight += change;
+  void addInFlight(String group, long offsetChange, long entryChange) {
+    inFlight += offsetChange;
+    entries.add(group, entryChange);
   }
 
   void countExpiredLocks(long count) {
@@ -63,7 +64,7 @@ public final class ShareStats {
   }
 
   public void visit(MetricVisitor visitor) {
-    visitor.gauge("tidemark_share_partitions", NO_LABELS, partitions);
+    visitor.gauge("tidemark_share_partitions", NO_LABELS, partitions.total());
     visitor.gauge("kafka_server_sharepartitionmetrics_inflightmessagecount", NO_LABELS, inFlight);
     visitor.counter("tidemark_share_expired_locks_total", NO_LABELS, expiredLocks);
     visitor.counter("tidemark_share_dead_letters_total", List.of("result", "written"), deadLetters);

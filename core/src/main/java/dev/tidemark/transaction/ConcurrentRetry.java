@@ -8,8 +8,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Retries one verification while the transaction coordinator returns CONCURRENT_TRANSACTIONS. A
- * partition leader has only one request in flight to each coordinator, so waiting here rather than
- * inside that request avoids delaying other transactional ids.
+ * partition leader batches its verifications for a coordinator, so waiting here rather than inside
+ * that request avoids delaying other transactional ids.
  */
 final class ConcurrentRetry {
   /**

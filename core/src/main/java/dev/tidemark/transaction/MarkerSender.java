@@ -119,7 +119,7 @@ public final class MarkerSender {
       if (state.leader == peers.nodeId()) {
         localWriter.accept(marker, error -> onLocalResult(attempt, error));
       } else if (state.hasLeader()) {
-        queues.add(state.leader, attempt);
+        queues.add(state, attempt);
       } else {
         onResult(attempt, Errors.LEADER_NOT_AVAILABLE);
       }

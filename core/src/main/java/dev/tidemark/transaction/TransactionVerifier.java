@@ -85,15 +85,15 @@ public final class TransactionVerifier implements WriteVerifier {
             peers
                 .shard()
                 .execute(() -> done.accept(partition -> forClient(results.get(partition), mode)));
-    int coordinator = coordinatorOf(transactionalId);
-    if (coordinator == peers.nodeId()) {
+    PartitionRegistration state = statePartitionOf(transactionalId);
+    if (state != null && state.leader == peers.nodeId()) {
       local.addPartitions(transaction, true, later);
-    } else if (coordinator >= 0) {
+    } else if (state != null && state.hasLeader()) {
       new ConcurrentRetry(
               peers.shard(),
               local.concurrentWaitMs(),
               // Kafka's collections link their elements, so each attempt needs its own copy.
-              results -> queues.add(coordinator, new Query(transaction.duplicate(), results)),
+              results -> queues.add(state, new Query(transaction.duplicate(), results)),
               later)
           .send();
     } else {
@@ -101,12 +101,11 @@ public final class TransactionVerifier implements WriteVerifier {
     }
   }
 
-  private int coordinatorOf(String transactionalId) {
+  private @Nullable PartitionRegistration statePartitionOf(String transactionalId) {
     MetadataImage image = peers.view().image();
     int index = StatePartitions.indexOf(image, transactionalId);
-    PartitionRegistration state =
-        TopicPartitions.find(image, new TopicPartition(Topic.TRANSACTION_STATE_TOPIC_NAME, index));
-    return state == null ? -1 : state.leader;
+    return TopicPartitions.find(
+        image, new TopicPartition(Topic.TRANSACTION_STATE_TOPIC_NAME, index));
   }
 
   /**

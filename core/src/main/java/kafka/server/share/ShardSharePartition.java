@@ -160,6 +160,23 @@ public final class ShardSharePartition {
             .sum();
   }
 
+  /**
+   * Like {@link #inFlightCount}, but a batch that is finished as a whole keeps its single state.
+   */
+  public long entryCount() {
+    long count = inFlightCount();
+    if (partition.deliveryCompleteCount() > 0) {
+      for (InFlightBatch batch : batches.values()) {
+        if (batch.lastOffset() > batch.firstOffset()
+            && batch.offsetState() == null
+            && isFinished(batch.batchState(), batch.batchHasOngoingStateTransition())) {
+          count -= batch.lastOffset() - batch.firstOffset();
+        }
+      }
+    }
+    return count;
+  }
+
   /** The first offset that may be delivered, or -1 while the window is full. */
   public long nextOffset() {
     return partition.canAcquireRecords() ? partition.nextFetchOffset() : -1;

@@ -53,6 +53,7 @@ final class ShareClient {
   private final String member;
   private final String topic;
   private final SimShard shard;
+  private String groupId = GROUP;
   private int bootstrap = 1;
   private int partition;
   private final Map<Integer, PeerConnection> connections = new TreeMap<>();
@@ -65,6 +66,11 @@ final class ShareClient {
     this.member = member;
     this.topic = topic;
     this.shard = cluster.cluster().newMachine(member).newShard("client");
+  }
+
+  ShareClient inGroup(String id) {
+    groupId = id;
+    return this;
   }
 
   /** Sets the broker that is asked for the group's coordinator. */
@@ -130,7 +136,7 @@ final class ShareClient {
 
   /** Calls the group's coordinator, which {@code broker} names. */
   <T> T callGroup(int broker, ApiMessage request, Class<T> type) {
-    return call(coordinator(broker, CoordinatorType.GROUP, GROUP), request, type);
+    return call(coordinator(broker, CoordinatorType.GROUP, groupId), request, type);
   }
 
   ShareGroupHeartbeatResponseData heartbeat(int epoch) {
@@ -139,7 +145,7 @@ final class ShareClient {
 
   ShareGroupHeartbeatRequestData heartbeatRequest(int epoch) {
     return new ShareGroupHeartbeatRequestData()
-        .setGroupId(GROUP)
+        .setGroupId(groupId)
         .setMemberId(member)
         .setMemberEpoch(epoch)
         .setSubscribedTopicNames(List.of(topic));
@@ -172,7 +178,7 @@ final class ShareClient {
     int epoch = epochs.merge(broker, 1, Integer::sum) - 1;
     var request =
         new ShareFetchRequestData()
-            .setGroupId(GROUP)
+            .setGroupId(groupId)
             .setMemberId(member)
             .setShareSessionEpoch(epoch)
             .setMaxWaitMs(500)
@@ -222,7 +228,7 @@ final class ShareClient {
       int broker, long first, long lastOffset, AcknowledgeType type) {
     var request =
         new ShareAcknowledgeRequestData()
-            .setGroupId(GROUP)
+            .setGroupId(groupId)
             .setMemberId(member)
             .setShareSessionEpoch(epochs.merge(broker, 1, Integer::sum) - 1)
             .setIsRenewAck(type == AcknowledgeType.RENEW);
@@ -260,7 +266,9 @@ final class ShareClient {
         new DescribeShareGroupOffsetsRequestData()
             .setGroups(
                 List.of(
-                    new DescribeShareGroupOffsetsRequestGroup().setGroupId(GROUP).setTopics(null)));
+                    new DescribeShareGroupOffsetsRequestGroup()
+                        .setGroupId(groupId)
+                        .setTopics(null)));
     return until(
             () ->
                 callGroup(broker, request, DescribeShareGroupOffsetsResponseData.class)
@@ -285,7 +293,7 @@ final class ShareClient {
   }
 
   AlterShareGroupOffsetsRequestData resetRequest(long offset) {
-    var request = new AlterShareGroupOffsetsRequestData().setGroupId(GROUP);
+    var request = new AlterShareGroupOffsetsRequestData().setGroupId(groupId);
     request
         .topics()
         .add(
@@ -314,7 +322,7 @@ final class ShareClient {
     Uuid id = cluster.topicId(topic);
     var summary =
         new ReadShareGroupStateSummaryRequestData()
-            .setGroupId(GROUP)
+            .setGroupId(groupId)
             .setTopics(
                 List.of(
                     new ReadStateSummaryData()
@@ -331,7 +339,7 @@ final class ShareClient {
     call(
         1,
         new InitializeShareGroupStateRequestData()
-            .setGroupId(GROUP)
+            .setGroupId(groupId)
             .setTopics(
                 List.of(
                     new InitializeStateData()

@@ -343,7 +343,7 @@ class ShareGroupCrossingsTest extends ShareGroupFixture {
   }
 
   @Test
-  void aFullHeapHoldsUpOtherGroupsOnlyUntilItsRecordsAreFinished() throws IOException {
+  void aGroupThatFillsTheHeapHoldsUpNoOtherGroup() throws IOException {
     start(1, Map.of());
     cluster.broker(1).limitHeap(new HeapBudget(8 << 20));
     restart();
@@ -360,9 +360,6 @@ class ShareGroupCrossingsTest extends ShareGroupFixture {
     ShareClient other =
         new ShareClient(cluster, "b", "t").with(request -> request.setGroupId("other"));
     assertThat(a.fetch(1)).containsExactly("0-1999#1");
-
-    other.until(() -> other.fetch(1), all -> all.equals(List.of("REPLICA_NOT_AVAILABLE")));
-    a.acknowledge(1, 0, 1_999, ACCEPT);
 
     assertThat(other.fetch(1)).containsExactly("0-1999#1");
   }

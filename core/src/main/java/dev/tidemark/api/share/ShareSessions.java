@@ -3,6 +3,7 @@ package dev.tidemark.api.share;
 import dev.tidemark.api.share.ShareSession.Member;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.shard.ShardCalls;
+import dev.tidemark.share.GroupBudget;
 import dev.tidemark.share.SharePartitions;
 import dev.tidemark.share.ShareSettings;
 import java.util.HashMap;
@@ -30,10 +31,9 @@ public final class ShareSessions {
   private final MetadataView view;
   private final Function<String, ShareSettings> settings;
   private final int maxSessions;
-  private final long maxBytes;
+  private final GroupBudget bytes;
   private final Map<Member, ShareSession> sessions = new HashMap<>();
   private final Map<String, Set<ShareSession>> byConnection = new HashMap<>();
-  private long usedBytes;
 
   public ShareSessions(
       ShardCalls<SharePartitions> shards,
@@ -45,7 +45,7 @@ public final class ShareSessions {
     this.shards = shards;
     this.view = view;
     this.maxSessions = maxSessions;
-    this.maxBytes = maxBytes;
+    this.bytes = new GroupBudget(maxBytes);
   }
 
   /** Replaces the member's session, whose locks stay. Throws if a limit is reached. */
@@ -63,7 +63,7 @@ public final class ShareSessions {
             "The broker has %d share sessions. Raise group.share.max.share.sessions."
                 .formatted(maxSessions));
       }
-      checkCapacity(partitions.size(), bytesOf(member, partitions.size()));
+      checkCapacity(member, partitions.size(), bytesOf(member, partitions.size()));
     } catch (ShareSessionLimitReachedException e) {
       if (old != null) {
         release(member);
@@ -74,7 +74,7 @@ public final class ShareSessions {
     partitions.forEach(session::add);
     sessions.put(member, session);
     byConnection.computeIfAbsent(connectionId, id -> new LinkedHashSet<>()).add(session);
-    usedBytes += bytesOf(member, partitions.size());
+    bytes.add(session.member().group(), bytesOf(member, partitions.size()));
     return session;
   }
 
@@ -92,9 +92,10 @@ public final class ShareSessions {
     int added =
         (int) partitions.stream().filter(one -> !session.partitions().contains(one)).count();
     if (added > 0) {
-      checkCapacity(session.partitions().size() + added, (long) added * PARTITION_BYTES);
+      checkCapacity(
+          session.member(), session.partitions().size() + added, (long) added * PARTITION_BYTES);
       partitions.forEach(session::add);
-      usedBytes += (long) added * PARTITION_BYTES;
+      bytes.add(session.member().group(), (long) added * PARTITION_BYTES);
     }
   }
 
@@ -103,17 +104,17 @@ public final class ShareSessions {
    */
   void forget(ShareSession session, PartitionId partition) {
     if (isOpen(session) && session.partitions().remove(partition)) {
-      usedBytes -= PARTITION_BYTES;
+      bytes.add(session.member().group(), -PARTITION_BYTES);
       leave(session.member(), partition);
     }
   }
 
-  private void checkCapacity(int partitions, long addedBytes) {
+  private void checkCapacity(Member member, int partitions, long addedBytes) {
     if (partitions > MAX_PARTITIONS) {
       throw limitReached(
           "A share session may have %d partitions. Use more consumers.".formatted(MAX_PARTITIONS));
     }
-    if (usedBytes + addedBytes > maxBytes) {
+    if (!bytes.admits(member.group(), addedBytes)) {
       throw limitReached(
           "Share sessions take their whole share of the broker's heap. Stop some share consumers, or raise -Xmx in TIDEMARK_HEAP_OPTS.");
     }
@@ -143,7 +144,7 @@ public final class ShareSessions {
     if (sessions.remove(session.member(), session)) {
       byConnection.computeIfPresent(
           session.connectionId(), (id, all) -> all.remove(session) && all.isEmpty() ? null : all);
-      usedBytes -= bytesOf(session.member(), session.partitions().size());
+      bytes.add(session.member().group(), -bytesOf(session.member(), session.partitions().size()));
       session.replaceFetch(() -> {});
     }
   }

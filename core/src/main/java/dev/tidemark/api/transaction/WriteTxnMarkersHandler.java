@@ -10,6 +10,7 @@ import dev.tidemark.protocol.MarkerFields.Sender;
 import dev.tidemark.protocol.TransactionMarker;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
@@ -39,7 +40,7 @@ public final class WriteTxnMarkersHandler implements RequestHandler {
   private final MarkerWriter writer;
   private final MetadataView view;
   private final Timers timers;
-  private final Map<Integer, Sender> newest = new HashMap<>();
+  private final Map<Integer, MarkerSequences> sequences = new HashMap<>();
 
   public WriteTxnMarkersHandler(MarkerWriter writer, MetadataView view, Timers timers) {
     this.writer = writer;
@@ -50,17 +51,20 @@ public final class WriteTxnMarkersHandler implements RequestHandler {
   @Override
   public void handle(Request request) {
     WriteTxnMarkersRequestData data = request.data(WriteTxnMarkersRequestData.class);
-    int markers =
+    List<TopicPartition> markers =
         data.markers().stream()
             .flatMap(marker -> marker.topics().stream())
-            .mapToInt(topic -> topic.partitionIndexes().size())
-            .sum();
-    if (markers > MAX_MARKERS) {
+            .flatMap(
+                topic ->
+                    topic.partitionIndexes().stream()
+                        .map(index -> new TopicPartition(topic.name(), index)))
+            .toList();
+    if (markers.size() > MAX_MARKERS) {
       request.fail(Errors.INVALID_REQUEST.exception());
       return;
     }
     Sender sender = MarkerFields.sender(data);
-    if (sender != null && !admit(sender)) {
+    if (sender != null && !admit(sender, markers)) {
       Probe.TXN_MARKER_OVERTAKEN.reached();
       request.fail(Errors.STALE_BROKER_EPOCH.exception());
       return;
@@ -87,18 +91,13 @@ public final class WriteTxnMarkersHandler implements RequestHandler {
   /**
    * Returns false if the sender's broker epoch is stale, or a later request has overtaken this one.
    */
-  private boolean admit(Sender sender) {
+  private boolean admit(Sender sender, List<TopicPartition> markers) {
     BrokerRegistration broker = view.image().cluster().broker(sender.brokerId());
-    Sender last = newest.get(sender.brokerId());
-    if (broker == null
-        || broker.epoch() != sender.brokerEpoch()
-        || (last != null
-            && last.brokerEpoch() == sender.brokerEpoch()
-            && last.sequence() >= sender.sequence())) {
-      return false;
-    }
-    newest.put(sender.brokerId(), sender);
-    return true;
+    return broker != null
+        && broker.epoch() == sender.brokerEpoch()
+        && sequences
+            .computeIfAbsent(sender.brokerId(), id -> new MarkerSequences())
+            .admit(sender, markers);
   }
 
   private final class Response {
