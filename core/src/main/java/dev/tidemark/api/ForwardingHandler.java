@@ -26,6 +26,11 @@ public final class ForwardingHandler implements RequestHandler {
         Reply.of(request::respond, request::fail));
   }
 
+  /** The name under which the request's client takes turns at the controller. */
+  public static String clientOf(Request request) {
+    return callerOf(request).name(request.header());
+  }
+
   public static Forwarder.Caller callerOf(Request request) {
     return new Forwarder.Caller(
         request.client().principal(), request.client().address(), request::isAbandoned);

@@ -61,7 +61,7 @@ final class AckRecords {
                     List.of(new ApiMessageAndVersion(new NoOpRecord(), (short) 0)), true)
                 : Decision.of(true);
     if (acks.needsRecord()) {
-      loop.decide(noOp, new ClusterControl.LoggingReply<>());
+      loop.decideIfIdle(noOp, new ClusterControl.LoggingReply<>());
     }
   }
 }

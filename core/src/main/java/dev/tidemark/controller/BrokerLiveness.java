@@ -1,5 +1,6 @@
 package dev.tidemark.controller;
 
+import dev.tidemark.env.Clock;
 import dev.tidemark.metadata.BrokerControlConfig;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A broker counts its lease from when it sent a heartbeat. The controller counts from when the
  * heartbeat arrived, which is later, so it never considers a valid lease expired.
+ *
+ * <p>Leases run in real time. Sessions count only the silence for which the broker is to blame, so
+ * they may end later, which is always safe.
  */
 final class BrokerLiveness {
   private static final long UNKNOWN = -1;
@@ -33,6 +37,7 @@ final class BrokerLiveness {
   private final Map<Integer, Contact> contacts = new TreeMap<>();
   private final Map<Integer, Long> recoveringUntilMs = new TreeMap<>();
   private long inheritedLeaseEndMs;
+  private long excusedUntilMs = NEVER;
 
   BrokerLiveness(BrokerControlConfig config, RecentRemovals removals) {
     this.removals = removals;
@@ -79,9 +84,71 @@ final class BrokerLiveness {
     recoveringUntilMs.values().removeIf(untilMs -> nowMs >= untilMs);
     Contact contact = contacts.get(brokerId);
     if (contact != null && contact.epoch == brokerEpoch) {
-      contact.lastHeartbeatMs = nowMs;
+      contact.silentSinceMs = nowMs;
       contact.metadataOffset = Math.max(contact.metadataOffset, metadataOffset);
     }
+  }
+
+  /**
+   * Keeps the broker's session open until the result is run, since a broker sends no heartbeat
+   * while it waits for the response to another.
+   */
+  Runnable holdSession(int brokerId, Clock clock) {
+    Contact contact = contacts.get(brokerId);
+    if (contact == null) {
+      return () -> {};
+    }
+    contact.heldHeartbeats++;
+    return () -> {
+      contact.heldHeartbeats--;
+      contact.silentSinceMs = Math.max(contact.silentSinceMs, clock.monotonicMs() - usualDelayMs());
+    };
+  }
+
+  /** The longest that a healthy controller takes for a commit or a response. */
+  long usualDelayMs() {
+    return minSessionMs - BrokerControlConfig.leaseMs(minSessionMs);
+  }
+
+  /**
+   * Counts the time since {@code sinceMs}, in which this controller did not run or could not
+   * commit, against no broker. Overlapping periods are deducted once.
+   */
+  void excuseAll(long sinceMs, long nowMs) {
+    long fromMs = Math.max(sinceMs, excusedUntilMs);
+    if (fromMs >= nowMs) {
+      return;
+    }
+    excusedUntilMs = nowMs;
+    for (Contact contact : contacts.values()) {
+      contact.silentSinceMs = Math.min(nowMs, contact.silentSinceMs + nowMs - fromMs);
+      contact.dueSinceMs = Math.min(nowMs, contact.dueSinceMs + nowMs - fromMs);
+    }
+  }
+
+  /**
+   * If most brokers are silent at once, the fault is more likely here, so their sessions extend up
+   * to the maximum timeout. When the first ones are heard again, the others get time to follow.
+   */
+  void excuseSilentMajority(MetadataImage image, long nowMs) {
+    List<Contact> unfenced =
+        contacts.entrySet().stream()
+            .filter(entry -> isUnfenced(image, entry.getKey()))
+            .map(Map.Entry::getValue)
+            .toList();
+    long overdueMs = 2 * minSessionMs / 3;
+    List<Contact> silent =
+        unfenced.stream().filter(contact -> nowMs - contact.silentSinceMs >= overdueMs).toList();
+    if (silent.size() > Math.max(1, unfenced.size() / 2)) {
+      for (Contact contact : silent) {
+        contact.graceEndMs = Math.min(contact.silentSinceMs + maxSessionMs, nowMs + minSessionMs);
+      }
+    }
+  }
+
+  private static boolean isUnfenced(MetadataImage image, int brokerId) {
+    BrokerRegistration broker = image.cluster().broker(brokerId);
+    return broker != null && !broker.fenced();
   }
 
   /**
@@ -175,7 +242,8 @@ final class BrokerLiveness {
    * may outlast this controller's session timeout.
    */
   private long sessionEndMs(Contact contact) {
-    return Math.max(contact.lastHeartbeatMs + contact.sessionMs, contact.leaseEndMs);
+    long endMs = Math.max(contact.silentSinceMs + contact.sessionMs, contact.graceEndMs);
+    return contact.heldHeartbeats > 0 ? Long.MAX_VALUE : Math.max(endMs, contact.leaseEndMs);
   }
 
   /** Whether the broker's last lease has expired. Also works for an unregistered broker. */
@@ -193,8 +261,7 @@ final class BrokerLiveness {
   List<Integer> expiredSessions(MetadataImage image, long nowMs) {
     List<Integer> expired = new ArrayList<>();
     for (int id : contacts.keySet()) {
-      BrokerRegistration broker = image.cluster().broker(id);
-      if (broker != null && !broker.fenced() && isSessionExpired(id, nowMs)) {
+      if (isUnfenced(image, id) && isSessionExpired(id, nowMs)) {
         expired.add(id);
       }
     }
@@ -205,8 +272,7 @@ final class BrokerLiveness {
   @Nullable Long nextSessionEndMs(MetadataImage image) {
     Long next = null;
     for (Map.Entry<Integer, Contact> entry : contacts.entrySet()) {
-      BrokerRegistration broker = image.cluster().broker(entry.getKey());
-      if (broker != null && !broker.fenced() && !entry.getValue().isLocal) {
+      if (isUnfenced(image, entry.getKey()) && !entry.getValue().isLocal) {
         long endMs = sessionEndMs(entry.getValue());
         next = next == null ? endMs : Math.min(next, endMs);
       }
@@ -259,7 +325,7 @@ final class BrokerLiveness {
     }
     if (broker.fenced() || contact.metadataOffset >= contact.dueOffset) {
       contact.dueOffset = committedOffset;
-      contact.dueSinceMs = arrivedMs;
+      contact.dueSinceMs = Math.max(arrivedMs, excusedUntilMs);
     }
     return arrivedMs - contact.dueSinceMs >= maxSessionMs;
   }
@@ -315,7 +381,7 @@ final class BrokerLiveness {
   private static final class Contact {
     final long epoch;
     long sessionMs;
-    long lastHeartbeatMs;
+    long silentSinceMs;
     long leaseEndMs;
     long metadataOffset = UNKNOWN;
     long shutdownOffset = UNKNOWN;
@@ -324,12 +390,14 @@ final class BrokerLiveness {
     long dueSinceMs;
     long grantedMs = NEVER;
     long respondedMs = NEVER;
+    long graceEndMs = NEVER;
+    int heldHeartbeats;
     boolean isLocal;
 
     Contact(long epoch, long sessionMs, long nowMs, long leaseEndMs) {
       this.epoch = epoch;
       this.sessionMs = sessionMs;
-      this.lastHeartbeatMs = nowMs;
+      this.silentSinceMs = nowMs;
       this.leaseEndMs = leaseEndMs;
     }
   }

@@ -54,6 +54,9 @@ final class ClusterControl {
   /** The minimum interval between checks of sessions and leases. */
   private static final long MIN_CHECK_MS = 10;
 
+  /** Checks run at least this often, so that a late one reveals most of a pause. */
+  private static final int CHECKS_PER_SESSION = 6;
+
   private final DecisionLoop loop;
   private final ElectionContext context;
   private final BrokerControlConfig config;
@@ -66,6 +69,7 @@ final class ClusterControl {
   private final BrokerClocks clocks;
   private Timers.@Nullable Timer check;
   private long checkAtMs = Long.MAX_VALUE;
+  private long commitDueMs = Long.MAX_VALUE;
   private boolean electing;
   private boolean fencingSilent;
 
@@ -91,8 +95,21 @@ final class ClusterControl {
             config.fastFencing() ? probe : BrokerProbe.none(), timers, this::onProvenDead);
   }
 
-  HeartbeatAcks acks() {
-    return acks;
+  void onAppend() {
+    acks.onAppend();
+    commitDueMs = clock.monotonicMs() + context.liveness().usualDelayMs();
+  }
+
+  /** Excuses the brokers for the time since a check or a commit has been overdue. */
+  private void excuseOwnDelay() {
+    long nowMs = clock.monotonicMs();
+    long lateSinceMs = checkAtMs < nowMs - MIN_CHECK_MS ? checkAtMs : Long.MAX_VALUE;
+    context.liveness().excuseAll(Math.min(lateSinceMs, commitDueMs), nowMs);
+  }
+
+  private void onAppendEnded() {
+    excuseOwnDelay();
+    commitDueMs = Long.MAX_VALUE;
   }
 
   /**
@@ -132,7 +149,7 @@ final class ClusterControl {
       // The elections in this decision must not wait for the local broker's lease.
       context.liveness().onRegistered(request.brokerId(), -1, true, nowMs);
     }
-    loop.decide(
+    loop.decideForBroker(request.brokerId(),
         image -> {
           if (!config.clusterId().isEmpty()) {
             RegistrationRules.checkCluster(request, config.clusterId());
@@ -158,15 +175,19 @@ final class ClusterControl {
       reply.fail(e.toApiException());
       return;
     }
+    excuseOwnDelay();
     probes.onHeartbeat(request.brokerId());
     clocks.onHeartbeat(request, nowMs);
     context
         .liveness()
         .onHeartbeat(
             request.brokerId(), request.brokerEpoch(), request.currentMetadataOffset(), nowMs);
-    loop.decide(
+    Runnable release = context.liveness().holdSession(request.brokerId(), clock);
+    Reply<BrokerHeartbeatResponseData> releasing =
+        Reply.of(response -> { release.run(); reply.succeed(response); }, cause -> { release.run(); reply.fail(cause); });
+    loop.decideForBroker(request.brokerId(),
         new HeartbeatDecision(context, request, nowMs)::decide,
-        new OnHeartbeat(request, nowMs, wasFenced, reply));
+        new OnHeartbeat(request, nowMs, wasFenced, releasing));
   }
 
   /** Probes a broker whose heartbeat connection has closed. */
@@ -212,17 +233,18 @@ final class ClusterControl {
    * check.
    */
   private void check() {
+    excuseOwnDelay();
     check = null;
     checkAtMs = Long.MAX_VALUE;
     long nowMs = clock.monotonicMs();
-    List<Integer> expired = context.liveness().expiredSessions(loop.image(), nowMs);
+    List<Integer> expired = expiredSessions(loop.image());
     if (!expired.isEmpty() && !fencingSilent) {
       fencingSilent = true;
       Probe.FENCED_BY_SILENCE.reached();
       LOG.warn("Brokers {} were silent for broker.session.timeout.ms and are fenced", expired);
       // Check again in the decision: a heartbeat may arrive while the decision is queued.
       loop.decide(
-          image -> fence(image, context.liveness().expiredSessions(image, clock.monotonicMs())),
+          image -> fence(image, expiredSessions(image)),
           new OnSilentFenced());
     }
     for (int id : context.handovers().brokers()) {
@@ -232,6 +254,13 @@ final class ClusterControl {
     }
     electReady();
     scheduleCheck();
+  }
+
+  private List<Integer> expiredSessions(MetadataImage image) {
+    excuseOwnDelay();
+    long nowMs = clock.monotonicMs();
+    context.liveness().excuseSilentMajority(image, nowMs);
+    return context.liveness().expiredSessions(image, nowMs);
   }
 
   /** Elects leaders for the partitions whose old leaders have stopped. */
@@ -268,25 +297,27 @@ final class ClusterControl {
   private void scheduleCheck() {
     long nowMs = clock.monotonicMs();
     Long next = context.liveness().nextSessionEndMs(loop.image());
-    long atMs = next == null ? Long.MAX_VALUE : next;
+    long atMs = next == null ? Long.MAX_VALUE : Math.min(next, nowMs + config.sessionTimeoutMs() / CHECKS_PER_SESSION);
     for (int id : context.handovers().brokers()) {
       atMs = Math.min(atMs, context.liveness().leaseEndMs(id));
     }
     if (!context.handovers().ready().isEmpty()) {
       atMs = Math.min(atMs, nowMs + RETRY_MS);
     }
-    if (atMs == Long.MAX_VALUE || atMs >= checkAtMs) {
+    atMs = Math.max(atMs, nowMs + MIN_CHECK_MS);
+    if (atMs >= checkAtMs || !loop.isActive()) {
       return;
     }
     if (check != null) {
       check.cancel();
     }
     checkAtMs = atMs;
-    check = timers.schedule(Math.max(MIN_CHECK_MS, atMs - nowMs), this::check);
+    check = timers.schedule(atMs - nowMs, this::check);
   }
 
   /** Called after each commit, which may have started a handover or a controlled shutdown. */
   void onCommitted(MetadataDelta delta) {
+    onAppendEnded();
     if (delta.clusterDelta() != null) {
       delta.clusterDelta().changedBrokers().keySet().forEach(this::recordFencing);
     }
@@ -376,6 +407,7 @@ final class ClusterControl {
 
   /** Schedules another record for the heartbeats that waited for the failed append. */
   void onAppendFailed() {
+    onAppendEnded();
     acks.onFailed();
     if (acks.needsRecord()) {
       ackRecords.appendWithin(ACK_TICK_MS);

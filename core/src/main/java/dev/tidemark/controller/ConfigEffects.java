@@ -104,6 +104,7 @@ final class ConfigEffects {
   static MetadataImage after(MetadataImage image, List<ApiMessageAndVersion> records) {
     MetadataDelta delta = new MetadataDelta.Builder().setImage(image).build();
     records.forEach(record -> delta.replay(record.message()));
+    MetadataReplay.orderScramChanges(delta);
     return delta.apply(image.provenance());
   }
 

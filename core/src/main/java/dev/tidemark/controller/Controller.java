@@ -1,5 +1,6 @@
 package dev.tidemark.controller;
 
+import dev.tidemark.controller.AdminOperation.Kind;
 import dev.tidemark.env.Background;
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
@@ -99,7 +100,7 @@ public final class Controller {
     this.control = control;
     EffectiveConfigs configs = new EffectiveConfigs(config.nodeId(), config.properties());
     RecentRemovals removals = new RecentRemovals(brokerConfig, control.clock());
-    this.loop = new DecisionLoop(log, removals, new LoopListener());
+    this.loop = new DecisionLoop(log, removals, control.clock(), new LoopListener());
     this.context =
         new ElectionContext(
             new PartitionPolicy(configs),
@@ -212,19 +213,19 @@ public final class Controller {
 
   /** Unregisters a broker. The reply is its id; fails with BROKER_ID_NOT_REGISTERED. */
   public void unregisterBroker(int brokerId, Reply<Integer> reply) {
-    loop.decide(current -> BrokerRemoval.decide(current, context, brokerId), reply);
+    decideForClient(Kind.UNSHARED, current -> BrokerRemoval.decide(current, context, brokerId), reply);
   }
 
   /** Applies the ISR changes that a leader proposes (KIP-497); fails with STALE_BROKER_EPOCH. */
   public void alterPartition(
       AlterPartitionRequestData request, Reply<AlterPartitionResponseData> reply) {
-    loop.decide(current -> IsrAlteration.decide(current, context, request), reply);
+    loop.decideForBroker(request.brokerId(), current -> IsrAlteration.decide(current, context, request), reply);
   }
 
   /** Records the log directories of a broker's replicas; fails with STALE_BROKER_EPOCH. */
   public void assignReplicasToDirs(
       AssignReplicasToDirsRequestData request, Reply<AssignReplicasToDirsResponseData> reply) {
-    loop.decide(current -> DirectoryAssignment.decide(current, context, request), reply);
+    loop.decideForBroker(request.brokerId(), current -> DirectoryAssignment.decide(current, context, request), reply);
   }
 
   /** Creates topics. Waits while a broker may still serve a deleted topic with one of the names. */
@@ -233,12 +234,12 @@ public final class Controller {
   }
 
   public void deleteTopics(DeleteTopicsRequestData request, Reply<DeleteTopicsResponseData> reply) {
-    loop.decide(current -> topicDeletion.decide(current, request), reply);
+    decideForClient(Kind.DELETE_TOPICS, current -> topicDeletion.decide(current, request), reply);
   }
 
   public void createPartitions(
       CreatePartitionsRequestData request, Reply<CreatePartitionsResponseData> reply) {
-    loop.decide(current -> partitionAddition.decide(current, request), reply);
+    decideForClient(Kind.CREATE_PARTITIONS, current -> partitionAddition.decide(current, request), reply);
   }
 
   public void incrementalAlterConfigs(
@@ -258,54 +259,54 @@ public final class Controller {
    */
   public void updateFeatures(
       UpdateFeaturesRequestData request, short version, Reply<UpdateFeaturesResponseData> reply) {
-    loop.decide(current -> FeatureUpdate.decide(current, request, version), reply);
+    decideForClient(Kind.UNSHARED, current -> FeatureUpdate.decide(current, request, version), reply);
   }
 
   /** Elects leaders. Responds once the partitions have leaders or the request times out. */
   public void electLeaders(ElectLeadersRequestData request, Reply<ElectLeadersResponseData> reply) {
-    loop.decide(
+    loop.decideForClient(new AdminOperation<>(ClientReply.clientOf(reply), Kind.UNSHARED,
         current -> LeaderElection.decide(current, context, request),
         Reply.of(
-            outcome -> delayedElections.await(outcome, request.timeoutMs(), reply), reply::fail));
+            outcome -> delayedElections.await(outcome, request.timeoutMs(), reply), reply::fail)));
   }
 
   public void alterPartitionReassignments(
       AlterPartitionReassignmentsRequestData request,
       Reply<AlterPartitionReassignmentsResponseData> reply) {
-    loop.decide(
+    decideForClient(Kind.UNSHARED, 
         current -> PartitionReassignment.decide(current, context, placement, request), reply);
   }
 
-  /** Lists the ongoing reassignments, after all earlier decisions have committed. */
+  /** Lists the ongoing reassignments, as committed. */
   public void listPartitionReassignments(
       ListPartitionReassignmentsRequestData request,
       Reply<ListPartitionReassignmentsResponseData> reply) {
-    loop.decide(
+    decideForClient(Kind.UNSHARED, 
         current -> new Decision<>(List.of(), OngoingReassignments.list(current, request)), reply);
   }
 
   public void createAcls(CreateAclsRequestData request, Reply<CreateAclsResponseData> reply) {
-    loop.decide(current -> AclChanges.create(current, request, control.randomness()), reply);
+    decideForClient(Kind.CREATE_ACLS, current -> AclChanges.create(current, request, control.randomness()), reply);
   }
 
   public void deleteAcls(List<AclBindingFilter> filters, Reply<DeleteAclsResponseData> reply) {
-    loop.decide(current -> AclChanges.delete(current, filters), reply);
+    decideForClient(Kind.DELETE_ACLS, current -> AclChanges.delete(current, filters), reply);
   }
 
   public void alterUserScramCredentials(
       AlterUserScramCredentialsRequestData request,
       Reply<AlterUserScramCredentialsResponseData> reply) {
-    loop.decide(current -> ScramAlteration.decide(current, request), reply);
+    decideForClient(Kind.CREDENTIALS, current -> ScramAlteration.decide(current, request), reply);
   }
 
   public void alterClientQuotas(
       AlterClientQuotasRequestData request, Reply<AlterClientQuotasResponseData> reply) {
-    loop.decide(current -> QuotaAlteration.decide(current, request), reply);
+    decideForClient(Kind.QUOTAS, current -> QuotaAlteration.decide(current, request), reply);
   }
 
   /** Reserves producer ids that no other broker hands out. */
   public void allocateProducerIds(int brokerId, long brokerEpoch, Reply<ProducerIdsBlock> reply) {
-    loop.decide(current -> ProducerIdBlocks.decide(current, brokerId, brokerEpoch), reply);
+    loop.decideForBroker(brokerId, current -> ProducerIdBlocks.decide(current, brokerId, brokerEpoch), reply);
   }
 
   private void retryElection(PartitionKey key) {
@@ -315,8 +316,12 @@ public final class Controller {
     }
   }
 
+  private <T> void decideForClient(Kind kind, Function<MetadataImage, Decision<T>> decider, Reply<T> reply) {
+    loop.decideForClient(new AdminOperation<>(ClientReply.clientOf(reply), kind, decider, reply));
+  }
+
   private <T> void decideConfigs(Function<MetadataImage, Decision<T>> decider, Reply<T> reply) {
-    loop.decide(current -> withEffects(current, decider), reply);
+    decideForClient(Kind.CONFIGS, current -> withEffects(current, decider), reply);
   }
 
   private <T> Decision<T> withEffects(
@@ -353,7 +358,18 @@ public final class Controller {
 
     @Override
     public void onAppend() {
-      clusterControl.acks().onAppend();
+      clusterControl.onAppend();
+    }
+
+    @Override
+    public void onAdminTurn() {
+      names.startBatch();
+      placement.startDecision();
+    }
+
+    @Override
+    public void runLater(Runnable action) {
+      control.execute(action);
     }
 
     @Override

@@ -37,6 +37,11 @@ public final class ControllerCalls {
     control.execute(() -> call.accept(controller, new OnData<>(reply)));
   }
 
+  /** Like {@link #call}, for an admin request that takes turns with those of other clients. */
+  public <T> void callFor(String client, BiConsumer<Controller, Reply<T>> call, Reply<T> reply) {
+    control.execute(() -> call.accept(controller, new ClientReply<>(client, new OnData<>(reply))));
+  }
+
   /** Runs a call that has no reply on the control shard. */
   public void execute(Consumer<Controller> call) {
     control.execute(() -> call.accept(controller));

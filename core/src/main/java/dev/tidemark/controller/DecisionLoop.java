@@ -1,5 +1,8 @@
 package dev.tidemark.controller;
 
+import dev.tidemark.env.Clock;
+import java.util.Map;
+import java.util.HashMap;
 import dev.tidemark.env.Probe;
 import dev.tidemark.env.Reply;
 import dev.tidemark.metadata.RejectedException;
@@ -31,12 +34,20 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs controller operations one at a time, each on the committed metadata image. Only one batch is
  * in flight; operations that arrive meanwhile are queued. Owned by the control shard.
+ *
+ * <p>The operations of brokers and of the controller itself run first, in the order of their
+ * arrival, on which fencing relies. Admin operations wait in an {@link AdminQueue}.
  */
 final class DecisionLoop {
   private static final Logger LOG = LoggerFactory.getLogger(DecisionLoop.class);
 
-  /** The limit on queued operations. */
-  static final int MAX_WAITING = 10_000;
+  /** The limit on the queued requests of all brokers. */
+  private static final int MAX_WAITING = 10_000;
+
+  static final int MAX_WAITING_PER_BROKER = 1_000;
+
+  /** Admin operations get a turn after this many other batches, so that they cannot starve. */
+  private static final int MAX_BATCHES_AHEAD = 16;
 
   /** Receives the loop's events on the control shard. */
   interface Listener {
@@ -72,6 +83,12 @@ final class DecisionLoop {
      */
     default void onLateReplay() {}
 
+    /** An admin operation, or a batch of them, is about to be decided. */
+    void onAdminTurn();
+
+    /** Runs an action after the events that have already reached the control shard. */
+    void runLater(Runnable action);
+
     /** Runs logging that is too slow for the control shard. */
     void logInBackground(Runnable logging);
   }
@@ -80,6 +97,12 @@ final class DecisionLoop {
   private final Listener listener;
   private final RecentRemovals removals;
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+  private final Map<Integer, Integer> waitingByBroker = new HashMap<>();
+  private final AdminQueue admin;
+  private final Clock clock;
+  private @Nullable Runnable whenIdle;
+  private boolean isAdminPaused;
+  private int batchesAhead;
   private volatile MetadataImage image = MetadataImage.EMPTY;
   private @Nullable MetadataDelta replayed = delta(MetadataImage.EMPTY);
   private MetadataProvenance replayedTo = MetadataProvenance.EMPTY;
@@ -99,7 +122,9 @@ final class DecisionLoop {
   /** Stays set if a change throws, since the image or the replay then lacks some records. */
   private boolean isChangingImage;
 
-  DecisionLoop(MetadataLog log, RecentRemovals removals, Listener listener) {
+  DecisionLoop(MetadataLog log, RecentRemovals removals, Clock clock, Listener listener) {
+    this.admin = new AdminQueue(clock);
+ this.clock = clock;
     this.log = log;
     this.removals = removals;
     this.listener = listener;
@@ -195,13 +220,63 @@ final class DecisionLoop {
   <T> void decide(Function<MetadataImage, Decision<T>> decider, Reply<T> reply) {
     if (!inFlight && continuation == null) {
       decideNow(decider, reply);
-    } else if (waiting.size() < MAX_WAITING) {
-      waiting.add(() -> decideNow(decider, reply));
     } else {
-      reply.fail(
-          new ThrottlingQuotaExceededException(
-              "The controller has " + MAX_WAITING + " operations queued; try again"));
+      waiting.add(() -> decideNow(decider, reply));
     }
+  }
+
+  /** Like {@link #decide}, but rejects the request if the broker has too many queued. */
+  <T> void decideForBroker(int brokerId, Function<MetadataImage, Decision<T>> decider, Reply<T> reply) {
+    if (!inFlight && continuation == null) {
+      decideNow(decider, reply);
+    } else if (waiting.size() < MAX_WAITING && waitingByBroker.getOrDefault(brokerId, 0) < MAX_WAITING_PER_BROKER) {
+      waitingByBroker.merge(brokerId, 1, Integer::sum);
+      waiting.add(() -> {
+        waitingByBroker.computeIfPresent(brokerId, (id, count) -> count == 1 ? null : count - 1);
+        decideNow(decider, reply);
+      });
+    } else {
+      reply.fail(new ThrottlingQuotaExceededException(
+              "The controller has no room for more requests of broker " + brokerId + "; try again"));
+    }
+  }
+
+  void decideForClient(AdminOperation<?> operation) {
+    admin.add(operation);
+    runWaiting();
+  }
+
+  /**
+   * Runs the operation once no other one is ready to append a batch. It replaces an earlier such
+   * operation that still waits, whose reply is then never called.
+   */
+  <T> void decideIfIdle(Function<MetadataImage, Decision<T>> decider, Reply<T> reply) {
+    whenIdle = () -> decideNow(decider, reply);
+    runWaiting();
+  }
+
+  /**
+   * After a turn that took time, the requests that have reached the shard are queued before the
+   * next. A sole voter commits synchronously, so nothing else would let heartbeats overtake there.
+   */
+  private void runAdminTurn() {
+    long startMs = clock.monotonicMs();
+    listener.onAdminTurn();
+    batchesAhead = 0;
+    decideNow(admin.removeBatch(image));
+    if (clock.monotonicMs() > startMs) {
+      listener.runLater(this::resumeAdmin);
+      isAdminPaused = true;
+    }
+  }
+
+  private void resumeAdmin() {
+    isAdminPaused = false;
+    runWaiting();
+  }
+
+  private <T> void decideNow(AdminOperation<T> operation) {
+    decideNow(operation.decider(), operation.reply());
   }
 
   private <T> void decideNow(Function<MetadataImage, Decision<T>> decider, Reply<T> reply) {
@@ -225,6 +300,7 @@ final class DecisionLoop {
       return;
     }
     inFlight = true;
+    batchesAhead = admin.isEmpty() ? 0 : batchesAhead + 1;
     listener.onAppend();
     log.append(decision.records(), new Commit<>(decision, reply));
   }
@@ -253,14 +329,35 @@ final class DecisionLoop {
     }
     isRunningWaiting = true;
     try {
-      while (!inFlight && (continuation != null || !waiting.isEmpty())) {
-        Runnable next = continuation != null ? continuation : waiting.remove();
-        continuation = null;
+      for (Runnable next = takeNext(); next != null; next = takeNext()) {
         next.run();
       }
     } finally {
       isRunningWaiting = false;
     }
+  }
+
+  private @Nullable Runnable takeNext() {
+    if (inFlight) {
+      return null;
+    }
+    Runnable next = continuation;
+    if (next != null) {
+      continuation = null;
+      return next;
+    }
+    if (!admin.isEmpty() && !isActive) {
+      return () -> admin.remove().reply().fail(notActive());
+    }
+    if (!admin.isEmpty() && !isAdminPaused && (waiting.isEmpty() || batchesAhead > MAX_BATCHES_AHEAD)) {
+      return this::runAdminTurn;
+    }
+    if (!waiting.isEmpty()) {
+      return waiting.remove();
+    }
+    next = whenIdle;
+    whenIdle = null;
+    return next;
   }
 
   /** Takes a snapshot only with no batch in flight, when the image matches the log end. */

@@ -70,7 +70,7 @@ final class DelayedTopicCreations {
     }
 
     void submit() {
-      loop.decide(this::decide, this);
+      loop.decideForClient(new AdminOperation<>(ClientReply.clientOf(reply), AdminOperation.Kind.CREATE_TOPICS, this::decide, this));
     }
 
     private Decision<Optional<CreateTopicsResponseData>> decide(MetadataImage image) {

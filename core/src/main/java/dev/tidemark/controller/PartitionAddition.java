@@ -27,7 +27,6 @@ final class PartitionAddition {
 
   Decision<CreatePartitionsResponseData> decide(
       MetadataImage image, CreatePartitionsRequestData request) {
-    placement.startDecision();
     List<ApiMessageAndVersion> records = new ArrayList<>();
     CreatePartitionsResponseData response = new CreatePartitionsResponseData();
     Set<String> seen = new HashSet<>();

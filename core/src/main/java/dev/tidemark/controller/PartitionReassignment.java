@@ -40,7 +40,6 @@ final class PartitionReassignment {
       ElectionContext context,
       TopicPlacement placement,
       AlterPartitionReassignmentsRequestData request) {
-    placement.startDecision();
     MetadataDraft draft = context.draft(image);
     boolean mayResize = request.allowReplicationFactorChange();
     PartitionReassignment reassignment = new PartitionReassignment(draft, placement, mayResize);

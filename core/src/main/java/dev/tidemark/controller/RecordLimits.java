@@ -18,8 +18,8 @@ final class RecordLimits {
 
   private RecordLimits() {}
 
-  /** Throws {@link RejectedException} if the records cannot be stored in one batch. */
-  static void check(List<ApiMessageAndVersion> records) {
+  /** Returns the size in bytes. Throws {@link RejectedException} if the records cannot be stored in one batch. */
+  static long check(List<ApiMessageAndVersion> records) {
     long bytes = BATCH_OVERHEAD_BYTES;
     for (ApiMessageAndVersion record : records) {
       bytes += RECORD_OVERHEAD_BYTES + size(record);
@@ -30,6 +30,7 @@ final class RecordLimits {
                 .formatted(MAX_BYTES));
       }
     }
+    return bytes;
   }
 
   private static int size(ApiMessageAndVersion record) {

@@ -47,7 +47,6 @@ final class TopicCreation {
   }
 
   Decision<CreateTopicsResponseData> decide(MetadataImage image, CreateTopicsRequestData request) {
-    placement.startDecision();
     List<ApiMessageAndVersion> records = new ArrayList<>();
     CreateTopicsResponseData response = new CreateTopicsResponseData();
     Set<String> seen = new HashSet<>();
@@ -73,6 +72,7 @@ final class TopicCreation {
         checkName(image, topic.name(), unified);
         hashes.check(topic.name());
         Created created = create(image, topic);
+        names.onPlanned(topic.name());
         hashes.onCreated(topic.name());
         unified.put(Topic.unifyCollisionChars(topic.name()), topic.name());
         records.addAll(created.records);
@@ -132,7 +132,7 @@ final class TopicCreation {
       throw new RejectedException(
           Errors.TOPIC_ALREADY_EXISTS, "Topic '" + name + "' already exists.");
     }
-    String other = names.collisionOf(name);
+    String other = names.collisionOf(image, name);
     if (other == null) {
       other = unified.get(Topic.unifyCollisionChars(name));
     }

@@ -1,5 +1,6 @@
 package dev.tidemark.controller;
 
+import org.apache.kafka.image.MetadataImage;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeSet;
@@ -17,6 +18,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class TopicNames {
   private final Map<String, TreeSet<String>> byUnifiedName = new HashMap<>();
+  private final Map<String, String> planned = new HashMap<>();
+
+  void startBatch() {
+    planned.clear();
+  }
+
+  /** Records a topic that the current batch may create. */
+  void onPlanned(String name) {
+    planned.put(Topic.unifyCollisionChars(name), name);
+  }
 
   void onMetadataUpdate(MetadataDelta delta) {
     TopicsDelta topics = delta.topicsDelta();
@@ -35,9 +46,13 @@ final class TopicNames {
   }
 
   /** The first topic, in name order, that {@code name} collides with, or null. */
-  @Nullable String collisionOf(String name) {
+  @Nullable String collisionOf(MetadataImage image, String name) {
     if (!Topic.hasCollisionChars(name)) {
       return null;
+    }
+    String uncommitted = planned.get(Topic.unifyCollisionChars(name));
+    if (uncommitted != null && image.topics().getTopic(uncommitted) != null) {
+      return uncommitted;
     }
     TreeSet<String> similar = byUnifiedName.get(Topic.unifyCollisionChars(name));
     return similar == null || similar.isEmpty() ? null : similar.first();

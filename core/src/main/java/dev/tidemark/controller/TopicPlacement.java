@@ -43,7 +43,7 @@ final class TopicPlacement {
     this.defaultReplicationFactor = config.defaultReplicationFactor();
   }
 
-  /** Call before placing the partitions of a decision. */
+  /** Call before placing the partitions of a decision, or of several that share a batch. */
   void startDecision() {
     loads.startDecision();
   }

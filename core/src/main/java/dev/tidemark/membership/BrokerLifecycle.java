@@ -85,6 +85,7 @@ public final class BrokerLifecycle implements MetadataListener {
   private final MetadataView view;
   private final Shard data;
   private final HeartbeatSchedule heartbeatSchedule;
+  private final HeartbeatTimeout heartbeatTimeout;
   private final Clock clock;
   private final Timers timers;
   private final Owner owner;
@@ -152,6 +153,7 @@ public final class BrokerLifecycle implements MetadataListener {
     this.view = view;
     this.data = data;
     this.heartbeatSchedule = new HeartbeatSchedule(config);
+    this.heartbeatTimeout = new HeartbeatTimeout(config.sessionTimeoutMs());
     this.clock = data.clock();
     this.timers = data.timers();
     this.owner = owner;
@@ -429,11 +431,12 @@ public final class BrokerLifecycle implements MetadataListener {
     channel.send(
         ApiKeys.BROKER_HEARTBEAT,
         rounds.onSending(request),
-        Math.max(1, config.sessionTimeoutMs() / 2),
+        heartbeatTimeout.ms(),
         new PeerConnection.ResponseHandler() {
           @Override
           public void onResponse(ApiMessage response) {
             inFlight = false;
+            heartbeatTimeout.onResponse(clock.monotonicMs() - sentMs);
             rounds.onResponse((BrokerHeartbeatResponseData) response);
             onHeartbeat((BrokerHeartbeatResponseData) response, sentMs, sentWallMs);
           }
@@ -441,6 +444,9 @@ public final class BrokerLifecycle implements MetadataListener {
           @Override
           public void onFailed(PeerConnection.Failure failure) {
             inFlight = false;
+            if (failure == PeerConnection.Failure.TIMED_OUT) {
+              heartbeatTimeout.onTimedOut(view.image().offset() > request.currentMetadataOffset());
+            }
             rounds.onResponse(null);
             if (failure == PeerConnection.Failure.REFUSED && hasController) {
               hasController = false;

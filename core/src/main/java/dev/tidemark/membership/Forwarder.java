@@ -1,5 +1,6 @@
 package dev.tidemark.membership;
 
+import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
@@ -50,6 +51,11 @@ public final class Forwarder {
     /** The broker itself. */
     public static final Caller SELF =
         new Caller(KafkaPrincipal.ANONYMOUS, InetAddress.getLoopbackAddress(), () -> false);
+
+    /** Equal for all connections of one client. */
+    public String name(RequestHeader header) {
+      return principal + " " + address.getHostAddress() + " " + header.clientId();
+    }
   }
 
   /**
@@ -68,7 +74,7 @@ public final class Forwarder {
   }
 
   /** One request, until it has a response or times out. */
-  private final class Forwarding implements PeerConnection.ResponseHandler {
+  private final class Forwarding implements ForwardingChannels.Call {
     private final RequestHeader header;
     private final AbstractRequest request;
     private final Caller caller;
@@ -90,9 +96,30 @@ public final class Forwarder {
     }
 
     void attempt() {
+      if (needsChannel()) {
+        channels.submit(caller.name(header), this);
+      }
+    }
+
+    @Override
+    public boolean sendOn(ControllerChannel channel, PeerConnection.ResponseHandler callback) {
+      if (!needsChannel()) {
+        return false;
+      }
+      channel.send(ApiKeys.ENVELOPE, envelope(), Math.max(1, endMs - clock.monotonicMs()), callback);
+      return true;
+    }
+
+    @Override
+    public void reject(RuntimeException cause) {
+      reply.fail(cause);
+    }
+
+    /** Ends the request here if it need not or may no longer be sent. */
+    private boolean needsChannel() {
       long remainingMs = endMs - clock.monotonicMs();
       if (caller.isGone().getAsBoolean()) {
-        return;
+        return false;
       }
       if (known.current().isLocal()) {
         local.run();
@@ -101,8 +128,9 @@ public final class Forwarder {
             new TimeoutException(
                 "No active controller responded within " + TIMEOUT_MS + " ms; try again"));
       } else {
-        channels.send(header.apiKey(), envelope(), remainingMs, this);
+        return true;
       }
+      return false;
     }
 
     private EnvelopeRequestData envelope() {

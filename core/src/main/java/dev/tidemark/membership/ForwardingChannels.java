@@ -1,75 +1,113 @@
 package dev.tidemark.membership;
 
+import dev.tidemark.controller.RoundRobinQueue;
 import dev.tidemark.protocol.PeerConnection;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
-import org.apache.kafka.common.message.EnvelopeRequestData;
-import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
  * The connections that carry forwarded requests. The controller handles one request per connection
- * at a time, and may hold CreateTopics and ElectLeaders until a lease has expired. So instead of
- * queuing a request behind one of those, this class opens another connection, up to a limit.
+ * at a time, and may hold CreateTopics and ElectLeaders until a lease has expired. So each request
+ * gets a connection to itself, which also lets requests share a commit. Clients take turns, and
+ * none gets more than half of the connections.
  */
 final class ForwardingChannels {
-  private static final int MAX_CHANNELS = 8;
+  private static final int MAX_CHANNELS = 16;
+  private static final int MAX_WAITING = 10_000;
 
   private final RoutedChannel first;
-  private final List<Lane> lanes = new ArrayList<>();
+  private final ArrayDeque<RoutedChannel> idle = new ArrayDeque<>();
+  private final RoundRobinQueue<String, Waiting> waiting = new RoundRobinQueue<>(MAX_WAITING);
 
-  private static final class Lane {
-    final RoutedChannel channel;
+  /** The client of each request in flight. */
+  private final List<String> inFlight = new ArrayList<>();
 
-    /** The requests in flight that the controller may hold. */
-    int delayable;
+  /** A request to forward. */
+  interface Call extends PeerConnection.ResponseHandler {
+    /** Sends the request; returns false if it has ended while it waited. */
+    boolean sendOn(ControllerChannel channel, PeerConnection.ResponseHandler callback);
 
-    Lane(RoutedChannel channel) {
-      this.channel = channel;
-    }
+    void reject(RuntimeException cause);
   }
+
+  private record Waiting(String client, Call call) {}
 
   ForwardingChannels(RoutedChannel first) {
     this.first = first;
-    lanes.add(new Lane(first));
+    idle.add(first);
   }
 
-  /** {@code api} is the API of the request in the envelope. */
-  void send(
-      ApiKeys api,
-      EnvelopeRequestData envelope,
-      long timeoutMs,
-      PeerConnection.ResponseHandler callback) {
-    Lane lane = leastDelayed();
-    int count = api == ApiKeys.CREATE_TOPICS || api == ApiKeys.ELECT_LEADERS ? 1 : 0;
-    lane.delayable += count;
-    lane.channel.send(
-        ApiKeys.ENVELOPE,
-        envelope,
-        timeoutMs,
-        new PeerConnection.ResponseHandler() {
-          @Override
-          public void onResponse(ApiMessage response) {
-            lane.delayable -= count;
-            callback.onResponse(response);
-          }
-
-          @Override
-          public void onFailed(PeerConnection.Failure failure) {
-            lane.delayable -= count;
-            callback.onFailed(failure);
-          }
-        });
-  }
-
-  private Lane leastDelayed() {
-    Lane best = Collections.min(lanes, Comparator.comparingInt(lane -> lane.delayable));
-    if (best.delayable > 0 && lanes.size() < MAX_CHANNELS) {
-      best = new Lane(first.newSibling());
-      lanes.add(best);
+  void submit(String client, Call call) {
+    Waiting evicted = waiting.add(client, new Waiting(client, call));
+    if (evicted != null) {
+      evicted.call().reject(new ThrottlingQuotaExceededException(
+          "%d requests wait for the controller, and no client has more than this one; try again".formatted(MAX_WAITING)));
     }
-    return best;
+    sendWaiting();
+  }
+
+  private void sendWaiting() {
+    while (inFlight.size() < MAX_CHANNELS) {
+      Waiting next = waiting.poll(client -> Collections.frequency(inFlight, client) < MAX_CHANNELS / 2);
+      if (next == null) {
+        return;
+      }
+      new Sending(next, idle.isEmpty() ? first.newSibling() : idle.pop()).start();
+    }
+  }
+
+  /** One request's use of a connection. */
+  private final class Sending implements PeerConnection.ResponseHandler {
+    private final Waiting request;
+    private final RoutedChannel channel;
+    private boolean isReleased;
+
+    Sending(Waiting request, RoutedChannel channel) {
+      this.request = request;
+      this.channel = channel;
+    }
+
+    void start() {
+      inFlight.add(request.client());
+      try {
+        if (!request.call().sendOn(channel, this)) {
+          release();
+        }
+      } catch (RuntimeException e) { // must not fail the request whose event is running
+        release();
+        request.call().reject(e);
+      }
+    }
+
+    /** Returns false if the request has ended before. */
+    private boolean release() {
+      if (isReleased) {
+        return false;
+      }
+      isReleased = true;
+      inFlight.remove(request.client());
+      idle.push(channel);
+      return true;
+    }
+
+    @Override
+    public void onResponse(ApiMessage response) {
+      if (release()) {
+        request.call().onResponse(response);
+        sendWaiting();
+      }
+    }
+
+    @Override
+    public void onFailed(PeerConnection.Failure failure) {
+      if (release()) {
+        request.call().onFailed(failure);
+        sendWaiting();
+      }
+    }
   }
 }

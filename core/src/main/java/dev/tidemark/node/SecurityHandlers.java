@@ -1,5 +1,6 @@
 package dev.tidemark.node;
 
+import dev.tidemark.api.ForwardingHandler;
 import dev.tidemark.acl.Permissions;
 import dev.tidemark.api.ControllerResponder;
 import dev.tidemark.controller.ControllerCalls;
@@ -73,7 +74,7 @@ final class SecurityHandlers {
 
   private static void alterQuotas(Request request, ControllerCalls controller) {
     var data = request.data(AlterClientQuotasRequestData.class);
-    controller.call(
+    controller.callFor(ForwardingHandler.clientOf(request), 
         (target, reply) -> target.alterClientQuotas(data, reply),
         new ControllerResponder<AlterClientQuotasResponseData>(request));
   }
@@ -94,7 +95,7 @@ final class SecurityHandlers {
 
   private static void alterUsers(Request request, ControllerCalls controller) {
     var data = request.data(AlterUserScramCredentialsRequestData.class);
-    controller.call(
+    controller.callFor(ForwardingHandler.clientOf(request), 
         (target, reply) -> target.alterUserScramCredentials(data, reply),
         new ControllerResponder<AlterUserScramCredentialsResponseData>(request));
   }

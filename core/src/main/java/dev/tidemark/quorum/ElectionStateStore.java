@@ -1,5 +1,6 @@
 package dev.tidemark.quorum;
 
+import org.jspecify.annotations.Nullable;
 import dev.tidemark.env.Directory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,12 +19,15 @@ final class ElectionStateStore extends NamedQuorumStateStore {
   private final Directory dir;
   private final int nodeId;
   private final IntPredicate hasAddress;
+  private final SyncTimer syncTimer;
+  private QuorumStateFile.@Nullable Content written;
 
-  ElectionStateStore(Directory dir, int nodeId, IntPredicate hasAddress) {
+  ElectionStateStore(Directory dir, int nodeId, IntPredicate hasAddress, SyncTimer syncTimer) {
     super(QuorumStateFile.FILE);
     this.dir = dir;
     this.nodeId = nodeId;
     this.hasAddress = hasAddress;
+    this.syncTimer = syncTimer;
   }
 
   @Override
@@ -71,11 +75,15 @@ final class ElectionStateStore extends NamedQuorumStateStore {
   @Override
   public void writeElectionState(ElectionState state, KRaftVersion unused) {
     QuorumStateData data = state.toQuorumStateData(DATA_VERSION);
+    var content = new QuorumStateFile.Content(
+              data.leaderId(), data.leaderEpoch(), data.votedId(), data.votedDirectoryId());
+    if (content.equals(written)) {
+      return; // Raft also stores transitions that change nothing durable, as around a pre-vote
+    }
     try {
-      QuorumStateFile.write(
-          dir,
-          new QuorumStateFile.Content(
-              data.leaderId(), data.leaderEpoch(), data.votedId(), data.votedDirectoryId()));
+      written = null;
+      syncTimer.measure(2, () -> QuorumStateFile.write(dir, content));
+      written = content;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -83,6 +91,7 @@ final class ElectionStateStore extends NamedQuorumStateStore {
 
   @Override
   public void clear() {
+    written = null;
     try {
       dir.delete(QuorumStateFile.FILE);
       dir.sync();

@@ -1,5 +1,7 @@
 package dev.tidemark.quorum;
 
+import org.apache.kafka.common.utils.StretchedTimer;
+import org.apache.kafka.common.utils.Timer;
 import dev.tidemark.env.Clock;
 import org.apache.kafka.common.utils.Time;
 
@@ -7,12 +9,18 @@ import org.apache.kafka.common.utils.Time;
  * The clock for Raft, which uses one clock for both timeouts and record timestamps. It starts at
  * the wall clock time and then advances with the monotonic clock. A jump of the wall clock
  * therefore triggers no election, but record timestamps are off by that jump until a restart.
+ *
+ * <p>Raft reads its timeouts only once, so this class applies the {@link TimeoutFloor} to its timers.
  */
 final class QuorumTime implements Time {
   private final Clock clock;
   private final long wallAheadMs;
+  private final QuorumTimeouts timeouts;
+  private final TimeoutFloor floor;
 
-  QuorumTime(Clock clock) {
+  QuorumTime(Clock clock, QuorumTimeouts timeouts, TimeoutFloor floor) {
+    this.timeouts = timeouts;
+    this.floor = floor;
     this.clock = clock;
     this.wallAheadMs = clock.wallMs() - clock.monotonicMs();
   }
@@ -25,6 +33,30 @@ final class QuorumTime implements Time {
   @Override
   public long nanoseconds() {
     return clock.monotonicNs();
+  }
+
+  /**
+   * Tells Raft's timers apart by their length. Those of elections last one to two election
+   * timeouts, and those of leaders and followers up to 1.5 fetch timeouts. Each kind is scaled as a
+   * whole, which keeps the random spread that prevents split votes.
+   */
+  @Override
+  public Timer timer(long timeoutMs) {
+    if (timeoutMs == RaftClientConfigs.NO_REQUEST_TIMEOUT_MS) { // the timer of RemoveRaftVoter
+      return scaled(timeouts.requestTimeoutMs(), timeouts.requestTimeoutMs());
+    }
+    long electionMs = timeouts.electionTimeoutMs();
+    if (timeoutMs >= electionMs && timeoutMs < 2 * electionMs) {
+      return scaled(timeoutMs, electionMs);
+    }
+    return timeoutMs <= 3L * timeouts.fetchTimeoutMs() / 2
+        ? scaled(timeoutMs, timeouts.fetchTimeoutMs())
+        : Time.super.timer(timeoutMs);
+  }
+
+  private Timer scaled(long timeoutMs, long configuredMs) {
+    return new StretchedTimer(
+        this, timeoutMs, ms -> Math.max(ms, ms * floor.ms() / Math.max(1, configuredMs)));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.tidemark.quorum;
 
+import org.apache.kafka.common.message.VoteRequestData;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -80,6 +81,11 @@ final class RaftApis {
                         && (part.currentLeader().leaderId() < 0
                             || (known.isLeader(part.currentLeader().leaderId())
                                 && part.currentLeader().leaderEpoch() == known.epoch())));
+  }
+
+  static boolean isPreVote(ApiMessage request) {
+    return request instanceof VoteRequestData vote
+        && vote.topics().stream().flatMap(topic -> topic.partitions().stream()).anyMatch(VoteRequestData.PartitionData::preVote);
   }
 
   /**

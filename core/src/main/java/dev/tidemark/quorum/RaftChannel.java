@@ -1,5 +1,8 @@
 package dev.tidemark.quorum;
 
+import java.util.function.BooleanSupplier;
+import dev.tidemark.env.Clock;
+import dev.tidemark.env.Shard;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Timers;
 import dev.tidemark.protocol.PeerConnection;
@@ -30,8 +33,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends Raft's requests to other nodes. Raft has one request in flight per node, so a new request
- * means that it has abandoned the previous one. The connection is then reopened, since otherwise a
- * Vote could wait behind a Fetch that the peer is holding.
+ * means that it has abandoned the previous one. It gets a new connection, since otherwise a
+ * Vote could wait behind a Fetch that the peer is holding. One abandoned connection per node stays
+ * open: a late response on it shows that the node is slow, and raises the {@link TimeoutFloor}.
  *
  * <p>While its leader is unresponsive, Raft polls other nodes for the leader without any backoff. A
  * response that names no new leader is therefore delayed by the retry backoff. A Fetch request that
@@ -43,6 +47,8 @@ final class RaftChannel implements NetworkChannel {
 
   private final Dialer dialer;
   private final Timers timers;
+  private final Clock clock;
+  private final TimeoutFloor floor;
   private final Supplier<LeaderAndEpoch> knownLeader;
   private final RaftOutbox outbox;
   private final ListenerName listenerName;
@@ -51,24 +57,30 @@ final class RaftChannel implements NetworkChannel {
   private final long retryMs;
   private final QuorumNodeConfig config;
   private final Map<String, PeerConnection> peers = new LinkedHashMap<>();
+  private final Map<String, PeerConnection> abandoned = new LinkedHashMap<>();
   private final Set<Integer> destinations = new TreeSet<>();
   private final PeerTraffic traffic = new PeerTraffic();
   private Predicate<ApiMessage> isDropped = response -> false;
   private Supplier<List<QuorumVoter>> voters = List::of;
   private @Nullable LeaderSearch search;
   private @Nullable LeaderSearch bootstrapPoll;
+  private Runnable onLeaderRefused = () -> {};
+  private BooleanSupplier withholdsPreVotes = () -> false;
+  private int refusedEpoch = -1;
   private int correlationId;
 
   RaftChannel(
       Dialer dialer,
-      Timers timers,
+      Shard shard, TimeoutFloor floor,
       RaftOutbox outbox,
       Supplier<LeaderAndEpoch> knownLeader,
       QuorumNodeConfig config) {
     this.knownLeader = knownLeader;
     this.config = config;
     this.dialer = dialer;
-    this.timers = timers;
+    this.timers = shard.timers();
+ this.clock = shard.clock();
+ this.floor = floor;
     this.outbox = outbox;
     this.listenerName = ListenerName.normalised(config.listenerName());
     this.clientId = "raft-" + config.nodeId();
@@ -84,6 +96,20 @@ final class RaftChannel implements NetworkChannel {
   /** Sets the voters that a leader search polls in addition to the bootstrap servers. */
   void searchAmong(Supplier<List<QuorumVoter>> knownVoters) {
     voters = knownVoters;
+  }
+
+  /** Sets the action for when the leader's port starts to refuse connections. */
+  void whenLeaderRefuses(Runnable action) {
+    onLeaderRefused = action;
+  }
+
+  /** Reports pre-vote requests to Raft as failed while the condition holds. Raft retries them. */
+  void withholdPreVotesWhile(BooleanSupplier condition) {
+    withholdsPreVotes = condition;
+  }
+
+  private long requestTimeoutMs() {
+    return Math.max(timeoutMs, floor.ms());
   }
 
   PeerTraffic traffic() {
@@ -117,14 +143,17 @@ final class RaftChannel implements NetworkChannel {
       RaftRequest.Outbound request, CompletableFuture<RaftResponse.Inbound> future) {
     cancelSearch();
     Call call = new Call(request, future);
+    if (RaftApis.isPreVote(request.data()) && withholdsPreVotes.getAsBoolean()) {
+      call.onFailed(PeerConnection.Failure.UNREACHABLE);
+      return;
+    }
     if (request.data() instanceof FetchRequestData fetch) {
       // Allow for the fetch wait only at the leader. Any other node should respond at once, unless
       // it is the unresponsive one.
       long heldMs = knownLeader.get().isLeader(request.destination().id()) ? fetch.maxWaitMs() : 0;
       call.search(fetch, heldMs + OVERDUE_MS);
     }
-    peer(request.destination())
-        .send(call.api, RaftApis.sentVersion(call.api), request.data(), timeoutMs, call);
+    call.send();
   }
 
   /** Polls the bootstrap servers for one request timeout, unless such a poll is already running. */
@@ -179,15 +208,68 @@ final class RaftChannel implements NetworkChannel {
     private final ApiKeys api;
     private final CompletableFuture<RaftResponse.Inbound> future;
     private @Nullable LeaderSearch ownSearch;
+    private final PeerConnection peer;
+    private final long sentMs = clock.monotonicMs();
+    private final long floorLimitMs = floor.nextLimitMs();
+    private Timers.@Nullable Timer timeout;
 
     Call(RaftRequest.Outbound request, CompletableFuture<RaftResponse.Inbound> future) {
       this.request = request;
       this.api = ApiKeys.forId(request.data().apiKey());
       this.future = future;
+      this.peer = peer(request.destination());
+    }
+
+    void send() {
+      timeout = timers.schedule(requestTimeoutMs(), this::onTimeout);
+      peer.send(api, RaftApis.sentVersion(api), request.data(), timeoutMs + TimeoutFloor.MAX_MS, this);
+    }
+
+    private void onTimeout() {
+      long remainingMs = sentMs + requestTimeoutMs() - clock.monotonicMs();
+      if (remainingMs > 0) {
+        timeout = timers.schedule(remainingMs, this::onTimeout);
+      } else if (isAbandoned()) {
+        complete(RaftUtil.errorResponse(api, Errors.BROKER_NOT_AVAILABLE));
+      } else {
+        onFailed(PeerConnection.Failure.TIMED_OUT);
+        abandon(addressOf(request.destination()));
+      }
+    }
+
+    private void cancelTimeout() {
+      if (timeout != null) {
+        timeout.cancel();
+      }
+    }
+
+    private boolean isAbandoned() {
+      return !peer.equals(peers.get(addressOf(request.destination())));
+    }
+
+    private boolean isFetchFromLeader() {
+      return api == ApiKeys.FETCH && knownLeader.get().isLeader(request.destination().id());
+    }
+
+    private void recordDelay() {
+      long heldMs = request.data() instanceof FetchRequestData fetch ? fetch.maxWaitMs() : 0;
+      long delayMs = clock.monotonicMs() - sentMs - heldMs;
+      if (isAbandoned() || api == ApiKeys.VOTE) {
+        floor.raiseFor(delayMs, floorLimitMs);
+      } else if (isFetchFromLeader()) {
+        floor.lowerFor(delayMs);
+        refusedEpoch = -1;
+      }
     }
 
     @Override
     public void onResponse(ApiMessage response) {
+      recordDelay();
+      if (isAbandoned()) {
+        peer.close();
+        return;
+      }
+      cancelTimeout();
       RaftApis.copyRecords(response);
       if (isDropped.test(response)) {
         complete(RaftUtil.errorResponse(api, Errors.BROKER_NOT_AVAILABLE));
@@ -207,6 +289,15 @@ final class RaftChannel implements NetworkChannel {
 
     @Override
     public void onFailed(PeerConnection.Failure failure) {
+      if (isAbandoned()) {
+        return;
+      }
+      cancelTimeout();
+      int epoch = knownLeader.get().epoch();
+      if (failure == PeerConnection.Failure.REFUSED && isFetchFromLeader() && refusedEpoch != epoch) {
+        refusedEpoch = epoch;
+        onLeaderRefused.run();
+      }
       ApiMessage error = RaftUtil.errorResponse(api, Errors.BROKER_NOT_AVAILABLE);
       if (request.data() instanceof FetchRequestData fetch
           && !future.isDone()
@@ -235,7 +326,7 @@ final class RaftChannel implements NetworkChannel {
               timers,
               fetch,
               delayMs,
-              timeoutMs,
+              requestTimeoutMs(),
               () -> connectToAllBut(request.destination()),
               this::onSearchResponse);
       search = ownSearch;
@@ -250,13 +341,29 @@ final class RaftChannel implements NetworkChannel {
     }
   }
 
+  private static String addressOf(Node node) {
+    return node.host() + ":" + node.port();
+  }
+
+  /** Keeps the oldest abandoned request, which is the first that a slow node responds to. */
+  private void abandon(String address) {
+    PeerConnection peer = peers.remove(address);
+    if (peer == null) {
+      return;
+    }
+    PeerConnection older = abandoned.get(address);
+    if (older != null && older.inFlight() > 0) {
+      peer.close();
+    } else {
+      abandoned.put(address, peer);
+    }
+  }
+
   private PeerConnection peer(Node node) {
-    String address = node.host() + ":" + node.port();
+    String address = addressOf(node);
     PeerConnection peer = peers.get(address);
     if (peer == null || peer.inFlight() > 0) {
-      if (peer != null) {
-        peer.close();
-      }
+      abandon(address);
       peer = new PeerConnection(dialer, timers, clientId, node.host(), node.port());
       peer.countIn(traffic);
       peers.put(address, peer);
@@ -270,5 +377,7 @@ final class RaftChannel implements NetworkChannel {
     cancelSearch();
     peers.values().forEach(PeerConnection::close);
     peers.clear();
+    abandoned.values().forEach(PeerConnection::close);
+    abandoned.clear();
   }
 }

@@ -25,6 +25,9 @@ final class RaftClientConfigs {
   private static final InetSocketAddress PLACEHOLDER =
       InetSocketAddress.createUnresolved("localhost", 1);
 
+  /** Raft's request timeout cannot change, so {@link RaftChannel} times requests out instead. */
+  static final int NO_REQUEST_TIMEOUT_MS = Integer.MAX_VALUE - 1;
+
   private RaftClientConfigs() {}
 
   static QuorumConfig config(QuorumTimeouts timeouts) {
@@ -32,7 +35,7 @@ final class RaftClientConfigs {
     values.put(QuorumConfig.QUORUM_ELECTION_TIMEOUT_MS_CONFIG, timeouts.electionTimeoutMs());
     values.put(QuorumConfig.QUORUM_ELECTION_BACKOFF_MAX_MS_CONFIG, timeouts.electionBackoffMaxMs());
     values.put(QuorumConfig.QUORUM_FETCH_TIMEOUT_MS_CONFIG, timeouts.fetchTimeoutMs());
-    values.put(QuorumConfig.QUORUM_REQUEST_TIMEOUT_MS_CONFIG, timeouts.requestTimeoutMs());
+    values.put(QuorumConfig.QUORUM_REQUEST_TIMEOUT_MS_CONFIG, NO_REQUEST_TIMEOUT_MS);
     values.put(QuorumConfig.QUORUM_RETRY_BACKOFF_MS_CONFIG, timeouts.retryBackoffMs());
     values.put(QuorumConfig.QUORUM_LINGER_MS_CONFIG, 0);
     return new QuorumConfig(new AbstractConfig(QuorumConfig.CONFIG_DEF, values, false));

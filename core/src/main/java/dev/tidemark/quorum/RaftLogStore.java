@@ -59,10 +59,12 @@ final class RaftLogStore implements RaftLog {
   private final UnsyncedMarker unsyncedMarker;
   private final CommittedOffsetFile committed;
   private final BatchHeader header = new BatchHeader();
+  final SyncTimer syncTimer;
   private long highWatermark;
   private @Nullable UncheckedIOException readFailure;
 
-  private RaftLogStore(Directory dir, RecoveredLog recovered) throws IOException {
+  private RaftLogStore(Directory dir, RecoveredLog recovered, Clock clock) throws IOException {
+    this.syncTimer = new SyncTimer(clock);
     this.dir = dir;
     this.log = recovered.log();
     this.committed = recovered.committed();
@@ -81,7 +83,7 @@ final class RaftLogStore implements RaftLog {
     try {
       log.flushAndWait(); // a killed process may have left records in the page cache
       dir.sync(); // its last vote may be unsynced too
-      RaftLogStore opened = new RaftLogStore(dir, recovered);
+      RaftLogStore opened = new RaftLogStore(dir, recovered, clock);
       opened.unsyncedMarker.delete();
       CleanShutdownMarker.delete(dir);
       if (opened.truncateToLatestSnapshot()) {
@@ -167,7 +169,7 @@ final class RaftLogStore implements RaftLog {
         unsyncedMarker.write(log.logEndOffset());
       }
       AppendResult result = log.appendReplicated(batches);
-      log.flushAndWait();
+      syncTimer.measure(1, log::flushAndWait);
       if (result.baseOffset() < 0) {
         throw new CorruptRecordException("The leader sent no complete batch of epoch " + epoch);
       }
@@ -239,7 +241,7 @@ final class RaftLogStore implements RaftLog {
 
   private void flushIfNeeded() throws IOException {
     if (log.syncedEndOffset() < log.logEndOffset()) {
-      log.flushAndWait();
+      syncTimer.measure(1, log::flushAndWait);
       storeCommitted();
     }
   }

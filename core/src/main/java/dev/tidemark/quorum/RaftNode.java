@@ -72,6 +72,7 @@ final class RaftNode {
   private final RaftChannel channel;
   private final Metrics metrics;
   private final QuorumTime time;
+  private final ElectionPause pause;
   private final CommittedVoters voters;
   private final QuorumNodeConfig config;
   private final StandaloneVoterGuard standalone;
@@ -119,8 +120,11 @@ final class RaftNode {
     this.listenerName = ListenerName.normalised(config.listenerName());
     this.voters = new CommittedVoters(listenerName, config.staticVoters());
     this.config = config;
-    this.channel = new RaftChannel(dialer, shard.timers(), outbox, this::leaderAndEpoch, config);
-    this.time = new QuorumTime(shard.clock());
+    TimeoutFloor floor = new TimeoutFloor(config.timeouts());
+    log.syncTimer.reportTo(floor::onSync);
+    this.channel = new RaftChannel(dialer, shard, floor, outbox, this::leaderAndEpoch, config);
+    this.pause = new ElectionPause(floor, shard.clock(), shard.randomness().fork("election-pause"));
+    this.time = new QuorumTime(shard.clock(), config.timeouts(), floor);
     this.metrics = new Metrics(new MetricConfig(), new ArrayList<>(), time);
     this.client =
         SeededRaftClient.create(
@@ -148,6 +152,26 @@ final class RaftNode {
     this.shortened = new ShortenedLogGuard(log);
     channel.dropResponsesIf(one -> standalone.isForeign(one) || shortened.blocks(one));
     channel.searchAmong(voters::voters);
+    channel.withholdPreVotesWhile(pause::isActive);
+    channel.whenLeaderRefuses(this::suspectLeader);
+  }
+
+  /**
+   * Starts an election without waiting for the fetch timeout. The voters take turns by id, to avoid
+   * a split vote. If a majority still reaches the leader, the pre-vote fails and nothing changes.
+   */
+  private void suspectLeader() {
+    LeaderAndEpoch current = client.leaderAndEpoch();
+    long ahead =
+        voters.voters().stream()
+            .filter(voter -> voter.nodeId() < config.nodeId() && !current.isLeader(voter.nodeId()))
+            .count();
+    long delayMs = 2L * config.timeouts().retryBackoffMs() + ahead * config.timeouts().electionTimeoutMs() / 2;
+    try {
+      SeededRaftClient.suspectLeader(client, time.milliseconds(), delayMs);
+    } catch (UncheckedIOException e) {
+      fail(e);
+    }
   }
 
   /** Joins the quorum and runs the first turn, in which a single voter elects itself. */
@@ -156,7 +180,7 @@ final class RaftNode {
       client.initialize(
           RaftClientConfigs.staticVoters(config),
           new ElectionStateStore(
-              dir, config.nodeId(), id -> client.voterNode(id, listenerName).isPresent()),
+              dir, config.nodeId(), id -> client.voterNode(id, listenerName).isPresent(), log.syncTimer),
           metrics,
           ignored -> {});
     } catch (UncheckedIOException e) {
@@ -245,6 +269,8 @@ final class RaftNode {
       if (swallowed != null) {
         throw swallowed;
       }
+      LeaderAndEpoch current = client.leaderAndEpoch();
+      pause.update(current.epoch(), current.leaderId().isPresent());
       return true;
     } catch (RuntimeException e) {
       if (log.readFailure() != null) {

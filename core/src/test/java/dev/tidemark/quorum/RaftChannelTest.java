@@ -36,7 +36,7 @@ class RaftChannelTest {
   private final RaftChannel channel =
       new RaftChannel(
           new VirtualDialer(shard),
-          shard.timers(),
+          shard, new TimeoutFloor(QuorumTimeouts.DEFAULTS),
           outbox,
           () -> LeaderAndEpoch.UNKNOWN,
           new QuorumNodeConfig(

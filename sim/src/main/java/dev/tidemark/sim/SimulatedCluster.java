@@ -275,9 +275,14 @@ public final class SimulatedCluster {
 
   /** Sends a request to a node's port over a new connection, without waiting. */
   public Sent send(int nodeId, int port, ApiKeys api, int version, ApiMessage request) {
+    return sendAs("client", nodeId, port, api, version, request);
+  }
+
+  /** Sends a request with this client id, on a connection of its own. */
+  public Sent sendAs(String clientId, int nodeId, int port, ApiKeys api, int version, ApiMessage request) {
     PeerConnection peer =
         new PeerConnection(
-            new VirtualDialer(client), client.timers(), "client", node(nodeId).host(), port);
+            new VirtualDialer(client), client.timers(), clientId, node(nodeId).host(), port);
     return send(peer, api, version, request, peer::close);
   }
 

@@ -1,5 +1,6 @@
 package dev.tidemark.api.admin;
 
+import dev.tidemark.api.ForwardingHandler;
 import dev.tidemark.api.ControllerResponder;
 import dev.tidemark.controller.ControllerCalls;
 import dev.tidemark.network.Request;
@@ -52,12 +53,12 @@ public final class AclHandler implements RequestHandler {
               .setResources(DescribeAclsResponse.aclsResources(matching)));
     } else if (request.body() instanceof DeleteAclsRequest delete) {
       List<AclBindingFilter> filters = delete.filters();
-      controller.call(
+      controller.callFor(ForwardingHandler.clientOf(request), 
           (active, reply) -> active.deleteAcls(filters, reply),
           new ControllerResponder<DeleteAclsResponseData>(request));
     } else {
       CreateAclsRequestData data = request.data(CreateAclsRequestData.class);
-      controller.call(
+      controller.callFor(ForwardingHandler.clientOf(request), 
           (active, reply) -> active.createAcls(data, reply),
           new ControllerResponder<CreateAclsResponseData>(request));
     }

@@ -1,5 +1,6 @@
 package dev.tidemark.api.admin;
 
+import dev.tidemark.api.ForwardingHandler;
 import dev.tidemark.api.ControllerResponder;
 import dev.tidemark.controller.ControllerCalls;
 import dev.tidemark.network.Request;
@@ -18,7 +19,7 @@ public final class AlterConfigsHandler implements RequestHandler {
   @Override
   public void handle(Request request) {
     AlterConfigsRequestData data = request.data(AlterConfigsRequestData.class);
-    controller.call(
+    controller.callFor(ForwardingHandler.clientOf(request), 
         (active, reply) -> active.alterConfigs(data, reply),
         new ControllerResponder<AlterConfigsResponseData>(request));
   }

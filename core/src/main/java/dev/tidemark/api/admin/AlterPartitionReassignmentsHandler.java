@@ -1,5 +1,6 @@
 package dev.tidemark.api.admin;
 
+import dev.tidemark.api.ForwardingHandler;
 import dev.tidemark.api.ControllerResponder;
 import dev.tidemark.controller.ControllerCalls;
 import dev.tidemark.network.Request;
@@ -19,7 +20,7 @@ public final class AlterPartitionReassignmentsHandler implements RequestHandler 
   public void handle(Request request) {
     AlterPartitionReassignmentsRequestData data =
         request.data(AlterPartitionReassignmentsRequestData.class);
-    controller.call(
+    controller.callFor(ForwardingHandler.clientOf(request), 
         (active, reply) -> active.alterPartitionReassignments(data, reply),
         new ControllerResponder<AlterPartitionReassignmentsResponseData>(request));
   }

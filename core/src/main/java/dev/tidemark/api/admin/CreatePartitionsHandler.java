@@ -1,5 +1,6 @@
 package dev.tidemark.api.admin;
 
+import dev.tidemark.api.ForwardingHandler;
 import dev.tidemark.api.ControllerResponder;
 import dev.tidemark.api.SpaceForPartitions;
 import dev.tidemark.controller.ControllerCalls;
@@ -23,7 +24,7 @@ public final class CreatePartitionsHandler implements RequestHandler {
     CreatePartitionsRequestData data = request.data(CreatePartitionsRequestData.class);
     freeSpace.check(
         () ->
-            controller.call(
+            controller.callFor(ForwardingHandler.clientOf(request), 
                 (active, reply) -> active.createPartitions(data, reply),
                 new ControllerResponder<CreatePartitionsResponseData>(request)),
         request::fail);

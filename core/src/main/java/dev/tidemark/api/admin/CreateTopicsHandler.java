@@ -1,5 +1,6 @@
 package dev.tidemark.api.admin;
 
+import dev.tidemark.api.ForwardingHandler;
 import dev.tidemark.api.SpaceForPartitions;
 import dev.tidemark.controller.ControllerCalls;
 import dev.tidemark.env.Reply;
@@ -33,7 +34,7 @@ public final class CreateTopicsHandler implements RequestHandler {
     CreateTopicsRequestData data = request.data(CreateTopicsRequestData.class);
     freeSpace.check(
         () ->
-            controller.call(
+            controller.callFor(ForwardingHandler.clientOf(request), 
                 (active, reply) -> active.createTopics(data, reply), new CreationReply(request)),
         request::fail);
   }

@@ -1,5 +1,6 @@
 package dev.tidemark.api.admin;
 
+import dev.tidemark.api.ForwardingHandler;
 import dev.tidemark.api.ControllerResponder;
 import dev.tidemark.controller.ControllerCalls;
 import dev.tidemark.network.Request;
@@ -18,7 +19,7 @@ public final class DeleteTopicsHandler implements RequestHandler {
   @Override
   public void handle(Request request) {
     DeleteTopicsRequestData data = request.data(DeleteTopicsRequestData.class);
-    controller.call(
+    controller.callFor(ForwardingHandler.clientOf(request), 
         (active, reply) -> active.deleteTopics(data, reply),
         new ControllerResponder<DeleteTopicsResponseData>(request));
   }

@@ -1,5 +1,6 @@
 package dev.tidemark.api.admin;
 
+import dev.tidemark.api.ForwardingHandler;
 import dev.tidemark.api.ControllerResponder;
 import dev.tidemark.controller.ControllerCalls;
 import dev.tidemark.network.Request;
@@ -18,7 +19,7 @@ public final class ElectLeadersHandler implements RequestHandler {
   @Override
   public void handle(Request request) {
     ElectLeadersRequestData data = request.data(ElectLeadersRequestData.class);
-    controller.call(
+    controller.callFor(ForwardingHandler.clientOf(request), 
         (active, reply) -> active.electLeaders(data, reply),
         new ControllerResponder<ElectLeadersResponseData>(request));
   }

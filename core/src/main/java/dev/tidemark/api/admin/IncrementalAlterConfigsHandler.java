@@ -1,5 +1,6 @@
 package dev.tidemark.api.admin;
 
+import dev.tidemark.api.ForwardingHandler;
 import dev.tidemark.controller.ControllerCalls;
 import dev.tidemark.env.Reply;
 import dev.tidemark.network.Request;
@@ -31,7 +32,7 @@ public final class IncrementalAlterConfigsHandler implements RequestHandler {
     /** Calls the controller in this process. */
     static Alterer of(ControllerCalls controller) {
       return (request, data, reply) ->
-          controller.call((active, done) -> active.incrementalAlterConfigs(data, done), reply);
+          controller.callFor(ForwardingHandler.clientOf(request), (active, done) -> active.incrementalAlterConfigs(data, done), reply);
     }
   }
 

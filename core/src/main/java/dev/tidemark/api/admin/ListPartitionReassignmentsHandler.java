@@ -1,5 +1,6 @@
 package dev.tidemark.api.admin;
 
+import dev.tidemark.api.ForwardingHandler;
 import dev.tidemark.api.ControllerResponder;
 import dev.tidemark.controller.ControllerCalls;
 import dev.tidemark.network.Request;
@@ -19,7 +20,7 @@ public final class ListPartitionReassignmentsHandler implements RequestHandler {
   public void handle(Request request) {
     ListPartitionReassignmentsRequestData data =
         request.data(ListPartitionReassignmentsRequestData.class);
-    controller.call(
+    controller.callFor(ForwardingHandler.clientOf(request), 
         (active, reply) -> active.listPartitionReassignments(data, reply),
         new ControllerResponder<ListPartitionReassignmentsResponseData>(request));
   }

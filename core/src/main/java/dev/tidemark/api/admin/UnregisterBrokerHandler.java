@@ -1,5 +1,6 @@
 package dev.tidemark.api.admin;
 
+import dev.tidemark.api.ForwardingHandler;
 import dev.tidemark.controller.ControllerCalls;
 import dev.tidemark.env.Reply;
 import dev.tidemark.network.Request;
@@ -18,7 +19,7 @@ public final class UnregisterBrokerHandler implements RequestHandler {
   @Override
   public void handle(Request request) {
     int brokerId = request.data(UnregisterBrokerRequestData.class).brokerId();
-    controller.<Integer>call(
+    controller.<Integer>callFor(ForwardingHandler.clientOf(request), 
         (active, reply) -> active.unregisterBroker(brokerId, reply),
         Reply.of(removedId -> request.respond(new UnregisterBrokerResponseData()), request::fail));
   }

@@ -69,6 +69,23 @@ public final class SeededRaftClient {
     return client.quorum().leaderEndpoints().address(listener);
   }
 
+  /**
+   * Makes a following voter grant pre-votes from now on, and ask for them within {@code delayMs},
+   * unless a Fetch succeeds first. It passes through the states of a lost pre-vote, which change
+   * neither its epoch nor its vote.
+   */
+  public static void suspectLeader(KafkaRaftClient<?> client, long nowMs, long delayMs) {
+    QuorumState quorum = client.quorum();
+    if (!quorum.isFollower() || !quorum.isVoter()) {
+      return;
+    }
+    FollowerState before = quorum.followerStateOrThrow();
+    long remainingMs = before.remainingFetchTimeMs(nowMs);
+    quorum.transitionToProspective();
+    quorum.transitionToFollower(before.epoch(), before.leaderId(), before.leaderEndpoints());
+    quorum.followerStateOrThrow().overrideFetchTimeout(nowMs, Math.min(remainingMs, delayMs));
+  }
+
   /** Whether this node is the only member of the latest voter set. */
   public static boolean isOnlyVoter(KafkaRaftClient<?> client) {
     return client.quorum().isOnlyVoter();
