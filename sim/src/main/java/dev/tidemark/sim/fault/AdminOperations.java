@@ -24,6 +24,8 @@ final class AdminOperations {
   private static final int WAIT_MS = 5_000;
   private static final int MAX_TOPICS = 3;
   private static final int MAX_PARTITIONS = 4;
+  private static final int MAX_BURST = 100;
+  private static final int BURST_GROUPS = 10;
   private static final short REPLICAS = 3;
   private static final int MIN_REPLICAS = 2;
 
@@ -167,6 +169,18 @@ final class AdminOperations {
   private void alter(String topic, String key, String value) {
     var request = AdminRequests.alterConfig(ConfigResource.Type.TOPIC, topic, key, value);
     send(ApiKeys.INCREMENTAL_ALTER_CONFIGS, 1, request);
+  }
+
+  /** The requests name few groups and topics, so that those in one commit depend on each other. */
+  void burst() {
+    for (int left = context.randomness.nextInt(MAX_BURST); left >= 0; left--) {
+      if (context.randomness.chance(10)) {
+        changeTopics();
+      } else {
+        send(ApiKeys.INCREMENTAL_ALTER_CONFIGS, 1, AdminRequests.alterConfig(ConfigResource.Type.GROUP,
+            "burst-" + context.randomness.nextInt(BURST_GROUPS), "share.auto.offset.reset", context.pick(List.of("earliest", "latest"))));
+      }
+    }
   }
 
   void changeTopics() {

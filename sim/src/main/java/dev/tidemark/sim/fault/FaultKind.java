@@ -56,6 +56,8 @@ public enum FaultKind {
   REMOUNT(Lane.MACHINES),
   /** A node's syncs take up to half a second, and its reads and writes up to a few milliseconds. */
   SLOW_DISK(Lane.MACHINES),
+  /** The syncs of all voters take up to a second; the active controller may crash meanwhile. */
+  SLOW_VOTERS(Lane.MACHINES),
   /** Some writes and syncs of a node fail. */
   DISK_ERRORS(Lane.MACHINES),
   /** The disk of a node is full. */
@@ -119,6 +121,8 @@ public enum FaultKind {
   COMMIT_RULE(Lane.REQUESTS),
   /** Topics are created, deleted, and given more partitions. */
   TOPICS(Lane.REQUESTS),
+  /** Up to a hundred changes of configs and topics arrive at once. */
+  ADMIN_BURST(Lane.REQUESTS),
 
   /** A topic is deleted and created again while clients write and read it. */
   RECREATE_TOPIC(Lane.REQUESTS),

@@ -2,6 +2,7 @@ package dev.tidemark.sim.fault;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.Comparator;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.sim.check.TransactionHistory;
 import dev.tidemark.virtual.ExceptionTrap;
@@ -203,6 +204,7 @@ final class FaultLane {
       case FREEZE -> processes.freeze(one, durationMs);
       case FREEZE_AND_KILL -> processes.freezeAndKill(one, other, durationMs);
       case SLOW_DISK -> diskFault(nodes, durationMs).slow(one, durationMs);
+      case SLOW_VOTERS -> diskFault(activeFirst(nodes), durationMs).slowVoters(durationMs);
       case DISK_ERRORS -> diskFault(nodes, durationMs).errors(one, durationMs);
       case FULL_DISK -> diskFault(nodes, durationMs).full(one, durationMs);
       case CLOCK_JUMP -> jumpClock(one);
@@ -237,7 +239,12 @@ final class FaultLane {
       case RECREATE_TOPIC -> recreation.run(durationMs, this::pause);
       case CHANGE_VOTERS -> VoterChange.inject(context, nodes, durationMs, this::pause);
       case TOPICS -> sendRequest(administration::changeTopics);
+      case ADMIN_BURST -> sendRequest(administration::burst);
     }
+  }
+
+  private static List<ClusterNode> activeFirst(List<ClusterNode> nodes) {
+    return nodes.stream().sorted(Comparator.comparing(node -> !node.leadsQuorum())).toList();
   }
 
   /**

@@ -36,6 +36,16 @@ final class TransientDiskFaults {
         });
   }
 
+  void slowVoters(int durationMs) {
+    List<ClusterNode> voters = context.cluster.all().stream().filter(ClusterNode::isVoter).toList();
+    int maxSyncMs = 1 + context.randomness.nextInt(2 * MAX_SYNC_MS);
+    voters.forEach(node -> node.machine().slowSyncs(maxSyncMs));
+    context.after(durationMs, "disks are fast again", () -> {
+          voters.forEach(node -> node.machine().slowSyncs(0));
+          onDone.run();
+        });
+  }
+
   /** Fails random writes and syncs. A failed sync drops the pages that it should have written. */
   void errors(ClusterNode node, int durationMs) {
     DiskFaults faults = node.machine().disk().faults();
