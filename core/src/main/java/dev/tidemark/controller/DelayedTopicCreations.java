@@ -1,5 +1,7 @@
 package dev.tidemark.controller;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
@@ -19,6 +21,7 @@ import org.apache.kafka.image.MetadataImage;
  * broker has acknowledged the deletion, or is fenced and without a lease.
  */
 final class DelayedTopicCreations {
+  private static final Logger LOG = LoggerFactory.getLogger(DelayedTopicCreations.class);
   private static final long CHECK_MS = 10;
   private static final int MAX_WAITING = 1_000;
 
@@ -55,6 +58,9 @@ final class DelayedTopicCreations {
     if (!waiting.isEmpty()) {
       timers.schedule(CHECK_MS, this::check);
     }
+    if (loop.isActive()) {
+ due.forEach(Call::warnOfSilentBrokers);
+}
     due.forEach(Call::submit);
   }
 
@@ -91,6 +97,11 @@ final class DelayedTopicCreations {
                 .formatted(MAX_WAITING));
       }
       return Decision.of(Optional.empty());
+    }
+
+    void warnOfSilentBrokers() {
+      List<Integer> silent = liveness.brokers().stream().filter(id -> liveness.appliedOffset(id) < deletionOffset).toList();
+      SilentReplicas.warnings(silent, request.topics().stream().map(topic -> topic.name()).toList()).forEach(LOG::warn);
     }
 
     boolean isBlocked(MetadataImage image) {

@@ -44,6 +44,7 @@ public final class ElectionAlarms {
             uncleanElections.incrementAndGet();
           }
         });
+    SilentReplicas.warnings(delta).forEach(LOG::warn);
     if (!isScheduled && !context.index().leaderless().isEmpty()) {
       isScheduled = true;
       timers.schedule(CHECK_INTERVAL_MS, this::logOfflinePartitions);

@@ -2,6 +2,7 @@ package dev.tidemark.cli.failover;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.tidemark.cli.topic.SilentReplicaWarning;
 import dev.tidemark.cli.common.BootstrapOptions;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.DurationConverter;
@@ -97,6 +98,11 @@ public final class FailoverCommand implements Callable<Integer> {
             : FailoverPlan.ofPartition(survey, only, target);
     if (output.format == OutputOptions.Format.TEXT) {
       FailoverReport.printCandidates(plan.candidates());
+      for (FailoverPlan.Move move : plan.moves()) {
+        if (move.isUnclean()) {
+          SilentReplicaWarning.of(move.partition(), move.before().replicas(), survey.reports().keySet()).ifPresent(System.out::println);
+        }
+      }
     }
     List<String> blockers = new ArrayList<>(plan.blockers());
     boolean needsConsent = !plan.candidates().isEmpty() && !unclean;

@@ -1,5 +1,7 @@
 package dev.tidemark.cli.topic;
 
+import java.util.Collection;
+import org.apache.kafka.common.Node;
 import dev.tidemark.cli.cluster.ClusterState;
 import dev.tidemark.cli.cluster.Topics;
 import dev.tidemark.cli.common.AdminCommand;
@@ -54,9 +56,14 @@ final class TopicElectCommand extends AdminCommand {
   @Override
   protected void run(Admin admin) throws CommandException, InterruptedException {
     Set<TopicPartition> partitions = new HashSet<>();
+    List<Integer> live = unclean ? ids(await(admin.describeCluster().nodes())) : List.of();
     for (String name : names) {
       for (TopicPartitionInfo one : Topics.describe(admin, name).partitions()) {
-        partitions.add(new TopicPartition(name, one.partition()));
+        TopicPartition partition = new TopicPartition(name, one.partition());
+        partitions.add(partition);
+        if (unclean && (one.leader() == null || one.leader().isEmpty())) {
+          SilentReplicaWarning.of(partition, ids(one.replicas()), live).ifPresent(System.out::println);
+        }
       }
     }
     ElectionType type = unclean ? ElectionType.UNCLEAN : ElectionType.PREFERRED;
@@ -65,6 +72,10 @@ final class TopicElectCommand extends AdminCommand {
         await(admin.electLeaders(type, names.isEmpty() ? null : partitions).partitions()));
     results.values().removeIf(TopicElectCommand::isNotNeeded);
     report(results);
+  }
+
+  private static List<Integer> ids(Collection<Node> nodes) {
+    return nodes.stream().map(Node::id).toList();
   }
 
   private static boolean isNotNeeded(Optional<Throwable> result) {
