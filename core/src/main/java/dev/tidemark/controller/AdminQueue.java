@@ -15,7 +15,8 @@ final class AdminQueue {
   /** How long the control shard may spend on filling one batch, while heartbeats wait. */
   private static final long MAX_FILL_MS = 50;
 
-  private final RoundRobinQueue<Owner, AdminOperation<?>> queue = new RoundRobinQueue<>(MAX_WAITING);
+  private final RoundRobinQueue<Owner, AdminOperation<?>> queue =
+      new RoundRobinQueue<>(MAX_WAITING);
   private final Clock clock;
 
   /** The operation that did not fit into the last batch. It runs next, by itself. */
@@ -28,10 +29,15 @@ final class AdminQueue {
   }
 
   void add(AdminOperation<?> operation) {
-    AdminOperation<?> evicted = queue.add(new Owner(operation.client(), operation.kind()), operation);
+    AdminOperation<?> evicted =
+        queue.add(new Owner(operation.client(), operation.kind()), operation);
     if (evicted != null) {
-      evicted.reply().fail(new ThrottlingQuotaExceededException(
-          "The controller has %d operations queued, and no client has more than this one; try again".formatted(MAX_WAITING)));
+      evicted
+          .reply()
+          .fail(
+              new ThrottlingQuotaExceededException(
+                  "The controller has %d operations queued, and no client has more than this one; try again"
+                      .formatted(MAX_WAITING)));
     }
   }
 

@@ -149,7 +149,8 @@ final class ClusterControl {
       // The elections in this decision must not wait for the local broker's lease.
       context.liveness().onRegistered(request.brokerId(), -1, true, nowMs);
     }
-    loop.decideForBroker(request.brokerId(),
+    loop.decideForBroker(
+        request.brokerId(),
         image -> {
           if (!config.clusterId().isEmpty()) {
             RegistrationRules.checkCluster(request, config.clusterId());
@@ -184,8 +185,17 @@ final class ClusterControl {
             request.brokerId(), request.brokerEpoch(), request.currentMetadataOffset(), nowMs);
     Runnable release = context.liveness().holdSession(request.brokerId(), clock);
     Reply<BrokerHeartbeatResponseData> releasing =
-        Reply.of(response -> { release.run(); reply.succeed(response); }, cause -> { release.run(); reply.fail(cause); });
-    loop.decideForBroker(request.brokerId(),
+        Reply.of(
+            response -> {
+              release.run();
+              reply.succeed(response);
+            },
+            cause -> {
+              release.run();
+              reply.fail(cause);
+            });
+    loop.decideForBroker(
+        request.brokerId(),
         new HeartbeatDecision(context, request, nowMs)::decide,
         new OnHeartbeat(request, nowMs, wasFenced, releasing));
   }
@@ -243,9 +253,7 @@ final class ClusterControl {
       Probe.FENCED_BY_SILENCE.reached();
       LOG.warn("Brokers {} were silent for broker.session.timeout.ms and are fenced", expired);
       // Check again in the decision: a heartbeat may arrive while the decision is queued.
-      loop.decide(
-          image -> fence(image, expiredSessions(image)),
-          new OnSilentFenced());
+      loop.decide(image -> fence(image, expiredSessions(image)), new OnSilentFenced());
     }
     for (int id : context.handovers().brokers()) {
       if (context.liveness().hasStopped(loop.image(), id, nowMs)) {
@@ -297,7 +305,10 @@ final class ClusterControl {
   private void scheduleCheck() {
     long nowMs = clock.monotonicMs();
     Long next = context.liveness().nextSessionEndMs(loop.image());
-    long atMs = next == null ? Long.MAX_VALUE : Math.min(next, nowMs + config.sessionTimeoutMs() / CHECKS_PER_SESSION);
+    long atMs =
+        next == null
+            ? Long.MAX_VALUE
+            : Math.min(next, nowMs + config.sessionTimeoutMs() / CHECKS_PER_SESSION);
     for (int id : context.handovers().brokers()) {
       atMs = Math.min(atMs, context.liveness().leaseEndMs(id));
     }

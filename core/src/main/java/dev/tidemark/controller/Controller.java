@@ -213,19 +213,24 @@ public final class Controller {
 
   /** Unregisters a broker. The reply is its id; fails with BROKER_ID_NOT_REGISTERED. */
   public void unregisterBroker(int brokerId, Reply<Integer> reply) {
-    decideForClient(Kind.UNSHARED, current -> BrokerRemoval.decide(current, context, brokerId), reply);
+    decideForClient(
+        Kind.UNSHARED, current -> BrokerRemoval.decide(current, context, brokerId), reply);
   }
 
   /** Applies the ISR changes that a leader proposes (KIP-497); fails with STALE_BROKER_EPOCH. */
   public void alterPartition(
       AlterPartitionRequestData request, Reply<AlterPartitionResponseData> reply) {
-    loop.decideForBroker(request.brokerId(), current -> IsrAlteration.decide(current, context, request), reply);
+    loop.decideForBroker(
+        request.brokerId(), current -> IsrAlteration.decide(current, context, request), reply);
   }
 
   /** Records the log directories of a broker's replicas; fails with STALE_BROKER_EPOCH. */
   public void assignReplicasToDirs(
       AssignReplicasToDirsRequestData request, Reply<AssignReplicasToDirsResponseData> reply) {
-    loop.decideForBroker(request.brokerId(), current -> DirectoryAssignment.decide(current, context, request), reply);
+    loop.decideForBroker(
+        request.brokerId(),
+        current -> DirectoryAssignment.decide(current, context, request),
+        reply);
   }
 
   /** Creates topics. Waits while a broker may still serve a deleted topic with one of the names. */
@@ -239,7 +244,8 @@ public final class Controller {
 
   public void createPartitions(
       CreatePartitionsRequestData request, Reply<CreatePartitionsResponseData> reply) {
-    decideForClient(Kind.CREATE_PARTITIONS, current -> partitionAddition.decide(current, request), reply);
+    decideForClient(
+        Kind.CREATE_PARTITIONS, current -> partitionAddition.decide(current, request), reply);
   }
 
   public void incrementalAlterConfigs(
@@ -259,34 +265,46 @@ public final class Controller {
    */
   public void updateFeatures(
       UpdateFeaturesRequestData request, short version, Reply<UpdateFeaturesResponseData> reply) {
-    decideForClient(Kind.UNSHARED, current -> FeatureUpdate.decide(current, request, version), reply);
+    decideForClient(
+        Kind.UNSHARED, current -> FeatureUpdate.decide(current, request, version), reply);
   }
 
   /** Elects leaders. Responds once the partitions have leaders or the request times out. */
   public void electLeaders(ElectLeadersRequestData request, Reply<ElectLeadersResponseData> reply) {
-    loop.decideForClient(new AdminOperation<>(ClientReply.clientOf(reply), Kind.UNSHARED,
-        current -> LeaderElection.decide(current, context, request),
-        Reply.of(
-            outcome -> delayedElections.await(outcome, request.timeoutMs(), reply), reply::fail)));
+    loop.decideForClient(
+        new AdminOperation<>(
+            ClientReply.clientOf(reply),
+            Kind.UNSHARED,
+            current -> LeaderElection.decide(current, context, request),
+            Reply.of(
+                outcome -> delayedElections.await(outcome, request.timeoutMs(), reply),
+                reply::fail)));
   }
 
   public void alterPartitionReassignments(
       AlterPartitionReassignmentsRequestData request,
       Reply<AlterPartitionReassignmentsResponseData> reply) {
-    decideForClient(Kind.UNSHARED, 
-        current -> PartitionReassignment.decide(current, context, placement, request), reply);
+    decideForClient(
+        Kind.UNSHARED,
+        current -> PartitionReassignment.decide(current, context, placement, request),
+        reply);
   }
 
   /** Lists the ongoing reassignments, as committed. */
   public void listPartitionReassignments(
       ListPartitionReassignmentsRequestData request,
       Reply<ListPartitionReassignmentsResponseData> reply) {
-    decideForClient(Kind.UNSHARED, 
-        current -> new Decision<>(List.of(), OngoingReassignments.list(current, request)), reply);
+    decideForClient(
+        Kind.UNSHARED,
+        current -> new Decision<>(List.of(), OngoingReassignments.list(current, request)),
+        reply);
   }
 
   public void createAcls(CreateAclsRequestData request, Reply<CreateAclsResponseData> reply) {
-    decideForClient(Kind.CREATE_ACLS, current -> AclChanges.create(current, request, control.randomness()), reply);
+    decideForClient(
+        Kind.CREATE_ACLS,
+        current -> AclChanges.create(current, request, control.randomness()),
+        reply);
   }
 
   public void deleteAcls(List<AclBindingFilter> filters, Reply<DeleteAclsResponseData> reply) {
@@ -306,7 +324,8 @@ public final class Controller {
 
   /** Reserves producer ids that no other broker hands out. */
   public void allocateProducerIds(int brokerId, long brokerEpoch, Reply<ProducerIdsBlock> reply) {
-    loop.decideForBroker(brokerId, current -> ProducerIdBlocks.decide(current, brokerId, brokerEpoch), reply);
+    loop.decideForBroker(
+        brokerId, current -> ProducerIdBlocks.decide(current, brokerId, brokerEpoch), reply);
   }
 
   private void retryElection(PartitionKey key) {
@@ -316,7 +335,8 @@ public final class Controller {
     }
   }
 
-  private <T> void decideForClient(Kind kind, Function<MetadataImage, Decision<T>> decider, Reply<T> reply) {
+  private <T> void decideForClient(
+      Kind kind, Function<MetadataImage, Decision<T>> decider, Reply<T> reply) {
     loop.decideForClient(new AdminOperation<>(ClientReply.clientOf(reply), kind, decider, reply));
   }
 

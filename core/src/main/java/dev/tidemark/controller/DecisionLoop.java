@@ -1,8 +1,6 @@
 package dev.tidemark.controller;
 
 import dev.tidemark.env.Clock;
-import java.util.Map;
-import java.util.HashMap;
 import dev.tidemark.env.Probe;
 import dev.tidemark.env.Reply;
 import dev.tidemark.metadata.RejectedException;
@@ -11,7 +9,9 @@ import dev.tidemark.quorum.MetadataBatch;
 import dev.tidemark.quorum.MetadataLog;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -124,7 +124,7 @@ final class DecisionLoop {
 
   DecisionLoop(MetadataLog log, RecentRemovals removals, Clock clock, Listener listener) {
     this.admin = new AdminQueue(clock);
- this.clock = clock;
+    this.clock = clock;
     this.log = log;
     this.removals = removals;
     this.listener = listener;
@@ -226,18 +226,25 @@ final class DecisionLoop {
   }
 
   /** Like {@link #decide}, but rejects the request if the broker has too many queued. */
-  <T> void decideForBroker(int brokerId, Function<MetadataImage, Decision<T>> decider, Reply<T> reply) {
+  <T> void decideForBroker(
+      int brokerId, Function<MetadataImage, Decision<T>> decider, Reply<T> reply) {
     if (!inFlight && continuation == null) {
       decideNow(decider, reply);
-    } else if (waiting.size() < MAX_WAITING && waitingByBroker.getOrDefault(brokerId, 0) < MAX_WAITING_PER_BROKER) {
+    } else if (waiting.size() < MAX_WAITING
+        && waitingByBroker.getOrDefault(brokerId, 0) < MAX_WAITING_PER_BROKER) {
       waitingByBroker.merge(brokerId, 1, Integer::sum);
-      waiting.add(() -> {
-        waitingByBroker.computeIfPresent(brokerId, (id, count) -> count == 1 ? null : count - 1);
-        decideNow(decider, reply);
-      });
+      waiting.add(
+          () -> {
+            waitingByBroker.computeIfPresent(
+                brokerId, (id, count) -> count == 1 ? null : count - 1);
+            decideNow(decider, reply);
+          });
     } else {
-      reply.fail(new ThrottlingQuotaExceededException(
-              "The controller has no room for more requests of broker " + brokerId + "; try again"));
+      reply.fail(
+          new ThrottlingQuotaExceededException(
+              "The controller has no room for more requests of broker "
+                  + brokerId
+                  + "; try again"));
     }
   }
 
@@ -349,7 +356,9 @@ final class DecisionLoop {
     if (!admin.isEmpty() && !isActive) {
       return () -> admin.remove().reply().fail(notActive());
     }
-    if (!admin.isEmpty() && !isAdminPaused && (waiting.isEmpty() || batchesAhead > MAX_BATCHES_AHEAD)) {
+    if (!admin.isEmpty()
+        && !isAdminPaused
+        && (waiting.isEmpty() || batchesAhead > MAX_BATCHES_AHEAD)) {
       return this::runAdminTurn;
     }
     if (!waiting.isEmpty()) {

@@ -1,7 +1,5 @@
 package dev.tidemark.controller;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
@@ -14,6 +12,8 @@ import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Delays CreateTopics while a broker may still serve a deleted topic of the same name. Clients
@@ -59,8 +59,8 @@ final class DelayedTopicCreations {
       timers.schedule(CHECK_MS, this::check);
     }
     if (loop.isActive()) {
- due.forEach(Call::warnOfSilentBrokers);
-}
+      due.forEach(Call::warnOfSilentBrokers);
+    }
     due.forEach(Call::submit);
   }
 
@@ -76,7 +76,9 @@ final class DelayedTopicCreations {
     }
 
     void submit() {
-      loop.decideForClient(new AdminOperation<>(ClientReply.clientOf(reply), AdminOperation.Kind.CREATE_TOPICS, this::decide, this));
+      loop.decideForClient(
+          new AdminOperation<>(
+              ClientReply.clientOf(reply), AdminOperation.Kind.CREATE_TOPICS, this::decide, this));
     }
 
     private Decision<Optional<CreateTopicsResponseData>> decide(MetadataImage image) {
@@ -100,8 +102,12 @@ final class DelayedTopicCreations {
     }
 
     void warnOfSilentBrokers() {
-      List<Integer> silent = liveness.brokers().stream().filter(id -> liveness.appliedOffset(id) < deletionOffset).toList();
-      SilentReplicas.warnings(silent, request.topics().stream().map(topic -> topic.name()).toList()).forEach(LOG::warn);
+      List<Integer> silent =
+          liveness.brokers().stream()
+              .filter(id -> liveness.appliedOffset(id) < deletionOffset)
+              .toList();
+      SilentReplicas.warnings(silent, request.topics().stream().map(topic -> topic.name()).toList())
+          .forEach(LOG::warn);
     }
 
     boolean isBlocked(MetadataImage image) {

@@ -18,7 +18,10 @@ final class RecordLimits {
 
   private RecordLimits() {}
 
-  /** Returns the size in bytes. Throws {@link RejectedException} if the records cannot be stored in one batch. */
+  /**
+   * Returns the size in bytes. Throws {@link RejectedException} if the records cannot be stored in
+   * one batch.
+   */
   static long check(List<ApiMessageAndVersion> records) {
     long bytes = BATCH_OVERHEAD_BYTES;
     for (ApiMessageAndVersion record : records) {

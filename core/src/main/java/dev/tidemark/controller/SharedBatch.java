@@ -65,7 +65,10 @@ final class SharedBatch implements Reply<Boolean> {
     return decision.next() == null
         && (kind != AdminOperation.Kind.CONFIGS
             || decision.records().stream()
-                .allMatch(record -> record.message() instanceof ConfigRecord config && !config.name().startsWith("tidemark.")));
+                .allMatch(
+                    record ->
+                        record.message() instanceof ConfigRecord config
+                            && !config.name().startsWith("tidemark.")));
   }
 
   boolean isFull() {

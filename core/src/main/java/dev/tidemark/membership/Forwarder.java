@@ -1,6 +1,5 @@
 package dev.tidemark.membership;
 
-import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
@@ -106,7 +105,8 @@ public final class Forwarder {
       if (!needsChannel()) {
         return false;
       }
-      channel.send(ApiKeys.ENVELOPE, envelope(), Math.max(1, endMs - clock.monotonicMs()), callback);
+      channel.send(
+          ApiKeys.ENVELOPE, envelope(), Math.max(1, endMs - clock.monotonicMs()), callback);
       return true;
     }
 

@@ -44,15 +44,20 @@ final class ForwardingChannels {
   void submit(String client, Call call) {
     Waiting evicted = waiting.add(client, new Waiting(client, call));
     if (evicted != null) {
-      evicted.call().reject(new ThrottlingQuotaExceededException(
-          "%d requests wait for the controller, and no client has more than this one; try again".formatted(MAX_WAITING)));
+      evicted
+          .call()
+          .reject(
+              new ThrottlingQuotaExceededException(
+                  "%d requests wait for the controller, and no client has more than this one; try again"
+                      .formatted(MAX_WAITING)));
     }
     sendWaiting();
   }
 
   private void sendWaiting() {
     while (inFlight.size() < MAX_CHANNELS) {
-      Waiting next = waiting.poll(client -> Collections.frequency(inFlight, client) < MAX_CHANNELS / 2);
+      Waiting next =
+          waiting.poll(client -> Collections.frequency(inFlight, client) < MAX_CHANNELS / 2);
       if (next == null) {
         return;
       }

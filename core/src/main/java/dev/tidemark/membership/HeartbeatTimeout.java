@@ -2,8 +2,8 @@ package dev.tidemark.membership;
 
 /**
  * How long a broker waits for a heartbeat's response. Half a session leaves time to replace a dead
- * connection. But a response needs a commit, so a slow quorum gets longer, or the broker would never
- * learn that it is unfenced. Times are in milliseconds.
+ * connection. But a response needs a commit, so a slow quorum gets longer, or the broker would
+ * never learn that it is unfenced. Times are in milliseconds.
  */
 final class HeartbeatTimeout {
   private static final long MAX_MS = 60_000;

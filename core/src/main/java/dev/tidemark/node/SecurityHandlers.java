@@ -1,8 +1,8 @@
 package dev.tidemark.node;
 
-import dev.tidemark.api.ForwardingHandler;
 import dev.tidemark.acl.Permissions;
 import dev.tidemark.api.ControllerResponder;
+import dev.tidemark.api.ForwardingHandler;
 import dev.tidemark.controller.ControllerCalls;
 import dev.tidemark.network.AccessRule;
 import dev.tidemark.network.HandlerRegistry;
@@ -74,7 +74,8 @@ final class SecurityHandlers {
 
   private static void alterQuotas(Request request, ControllerCalls controller) {
     var data = request.data(AlterClientQuotasRequestData.class);
-    controller.callFor(ForwardingHandler.clientOf(request), 
+    controller.callFor(
+        ForwardingHandler.clientOf(request),
         (target, reply) -> target.alterClientQuotas(data, reply),
         new ControllerResponder<AlterClientQuotasResponseData>(request));
   }
@@ -95,7 +96,8 @@ final class SecurityHandlers {
 
   private static void alterUsers(Request request, ControllerCalls controller) {
     var data = request.data(AlterUserScramCredentialsRequestData.class);
-    controller.callFor(ForwardingHandler.clientOf(request), 
+    controller.callFor(
+        ForwardingHandler.clientOf(request),
         (target, reply) -> target.alterUserScramCredentials(data, reply),
         new ControllerResponder<AlterUserScramCredentialsResponseData>(request));
   }

@@ -1,6 +1,5 @@
 package dev.tidemark.quorum;
 
-import org.jspecify.annotations.Nullable;
 import dev.tidemark.env.Directory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,6 +10,7 @@ import org.apache.kafka.raft.ElectionState;
 import org.apache.kafka.raft.NamedQuorumStateStore;
 import org.apache.kafka.raft.generated.QuorumStateData;
 import org.apache.kafka.server.common.KRaftVersion;
+import org.jspecify.annotations.Nullable;
 
 /** Stores Raft's epoch and vote in {@code quorum-state}. Each write is synced before it returns. */
 final class ElectionStateStore extends NamedQuorumStateStore {
@@ -75,8 +75,9 @@ final class ElectionStateStore extends NamedQuorumStateStore {
   @Override
   public void writeElectionState(ElectionState state, KRaftVersion unused) {
     QuorumStateData data = state.toQuorumStateData(DATA_VERSION);
-    var content = new QuorumStateFile.Content(
-              data.leaderId(), data.leaderEpoch(), data.votedId(), data.votedDirectoryId());
+    var content =
+        new QuorumStateFile.Content(
+            data.leaderId(), data.leaderEpoch(), data.votedId(), data.votedDirectoryId());
     if (content.equals(written)) {
       return; // Raft also stores transitions that change nothing durable, as around a pre-vote
     }

@@ -1,16 +1,17 @@
 package dev.tidemark.quorum;
 
-import org.apache.kafka.common.utils.StretchedTimer;
-import org.apache.kafka.common.utils.Timer;
 import dev.tidemark.env.Clock;
+import org.apache.kafka.common.utils.StretchedTimer;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.Timer;
 
 /**
  * The clock for Raft, which uses one clock for both timeouts and record timestamps. It starts at
  * the wall clock time and then advances with the monotonic clock. A jump of the wall clock
  * therefore triggers no election, but record timestamps are off by that jump until a restart.
  *
- * <p>Raft reads its timeouts only once, so this class applies the {@link TimeoutFloor} to its timers.
+ * <p>Raft reads its timeouts only once, so this class applies the {@link TimeoutFloor} to its
+ * timers.
  */
 final class QuorumTime implements Time {
   private final Clock clock;

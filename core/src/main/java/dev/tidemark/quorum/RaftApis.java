@@ -1,6 +1,5 @@
 package dev.tidemark.quorum;
 
-import org.apache.kafka.common.message.VoteRequestData;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +10,7 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchSnapshotResponseData;
 import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
 import org.apache.kafka.common.message.RemoveRaftVoterResponseData;
+import org.apache.kafka.common.message.VoteRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -85,7 +85,9 @@ final class RaftApis {
 
   static boolean isPreVote(ApiMessage request) {
     return request instanceof VoteRequestData vote
-        && vote.topics().stream().flatMap(topic -> topic.partitions().stream()).anyMatch(VoteRequestData.PartitionData::preVote);
+        && vote.topics().stream()
+            .flatMap(topic -> topic.partitions().stream())
+            .anyMatch(VoteRequestData.PartitionData::preVote);
   }
 
   /**

@@ -1,9 +1,8 @@
 package dev.tidemark.quorum;
 
-import java.util.function.BooleanSupplier;
 import dev.tidemark.env.Clock;
-import dev.tidemark.env.Shard;
 import dev.tidemark.env.Dialer;
+import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
 import dev.tidemark.protocol.PeerConnection;
 import dev.tidemark.protocol.PeerTraffic;
@@ -14,6 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -33,9 +33,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends Raft's requests to other nodes. Raft has one request in flight per node, so a new request
- * means that it has abandoned the previous one. It gets a new connection, since otherwise a
- * Vote could wait behind a Fetch that the peer is holding. One abandoned connection per node stays
- * open: a late response on it shows that the node is slow, and raises the {@link TimeoutFloor}.
+ * means that it has abandoned the previous one. It gets a new connection, since otherwise a Vote
+ * could wait behind a Fetch that the peer is holding. One abandoned connection per node stays open:
+ * a late response on it shows that the node is slow, and raises the {@link TimeoutFloor}.
  *
  * <p>While its leader is unresponsive, Raft polls other nodes for the leader without any backoff. A
  * response that names no new leader is therefore delayed by the retry backoff. A Fetch request that
@@ -71,7 +71,8 @@ final class RaftChannel implements NetworkChannel {
 
   RaftChannel(
       Dialer dialer,
-      Shard shard, TimeoutFloor floor,
+      Shard shard,
+      TimeoutFloor floor,
       RaftOutbox outbox,
       Supplier<LeaderAndEpoch> knownLeader,
       QuorumNodeConfig config) {
@@ -79,8 +80,8 @@ final class RaftChannel implements NetworkChannel {
     this.config = config;
     this.dialer = dialer;
     this.timers = shard.timers();
- this.clock = shard.clock();
- this.floor = floor;
+    this.clock = shard.clock();
+    this.floor = floor;
     this.outbox = outbox;
     this.listenerName = ListenerName.normalised(config.listenerName());
     this.clientId = "raft-" + config.nodeId();
@@ -222,7 +223,8 @@ final class RaftChannel implements NetworkChannel {
 
     void send() {
       timeout = timers.schedule(requestTimeoutMs(), this::onTimeout);
-      peer.send(api, RaftApis.sentVersion(api), request.data(), timeoutMs + TimeoutFloor.MAX_MS, this);
+      peer.send(
+          api, RaftApis.sentVersion(api), request.data(), timeoutMs + TimeoutFloor.MAX_MS, this);
     }
 
     private void onTimeout() {
@@ -294,7 +296,9 @@ final class RaftChannel implements NetworkChannel {
       }
       cancelTimeout();
       int epoch = knownLeader.get().epoch();
-      if (failure == PeerConnection.Failure.REFUSED && isFetchFromLeader() && refusedEpoch != epoch) {
+      if (failure == PeerConnection.Failure.REFUSED
+          && isFetchFromLeader()
+          && refusedEpoch != epoch) {
         refusedEpoch = epoch;
         onLeaderRefused.run();
       }

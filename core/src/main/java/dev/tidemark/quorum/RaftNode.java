@@ -166,7 +166,8 @@ final class RaftNode {
         voters.voters().stream()
             .filter(voter -> voter.nodeId() < config.nodeId() && !current.isLeader(voter.nodeId()))
             .count();
-    long delayMs = 2L * config.timeouts().retryBackoffMs() + ahead * config.timeouts().electionTimeoutMs() / 2;
+    long delayMs =
+        2L * config.timeouts().retryBackoffMs() + ahead * config.timeouts().electionTimeoutMs() / 2;
     try {
       SeededRaftClient.suspectLeader(client, time.milliseconds(), delayMs);
     } catch (UncheckedIOException e) {
@@ -180,7 +181,10 @@ final class RaftNode {
       client.initialize(
           RaftClientConfigs.staticVoters(config),
           new ElectionStateStore(
-              dir, config.nodeId(), id -> client.voterNode(id, listenerName).isPresent(), log.syncTimer),
+              dir,
+              config.nodeId(),
+              id -> client.voterNode(id, listenerName).isPresent(),
+              log.syncTimer),
           metrics,
           ignored -> {});
     } catch (UncheckedIOException e) {

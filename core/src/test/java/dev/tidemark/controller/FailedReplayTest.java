@@ -52,7 +52,7 @@ class FailedReplayTest {
         new DecisionLoop(
             log,
             new RecentRemovals(ControlledCluster.DEFAULTS, new VirtualClock(0)),
-new VirtualClock(0),
+            new VirtualClock(0),
             stub(DecisionLoop.Listener.class, (proxy, method, arguments) -> null));
     loop.start();
     fromLog.onCommit(batch(0, topic("a")));

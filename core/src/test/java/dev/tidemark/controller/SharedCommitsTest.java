@@ -101,7 +101,8 @@ class SharedCommitsTest {
       cluster.send(cluster.heartbeat(1));
     }
 
-    assertThat(cluster.send(cluster.heartbeat(1)).failure).isInstanceOf(ThrottlingQuotaExceededException.class);
+    assertThat(cluster.send(cluster.heartbeat(1)).failure)
+        .isInstanceOf(ThrottlingQuotaExceededException.class);
     assertThat(cluster.send(cluster.heartbeat(2)).failure).isNull();
   }
 
@@ -114,15 +115,19 @@ class SharedCommitsTest {
     assertThat(queued.failure).isInstanceOf(NotControllerException.class);
   }
 
-  private CapturedReply<CreateTopicsResponseData> create(String client, String topic, int partitions) {
+  private CapturedReply<CreateTopicsResponseData> create(
+      String client, String topic, int partitions) {
     var reply = new CapturedReply<CreateTopicsResponseData>();
-    cluster.controller.createTopics(AdminRequests.createTopic(topic, partitions, 1, Map.of()), new ClientReply<>(client, reply));
+    cluster.controller.createTopics(
+        AdminRequests.createTopic(topic, partitions, 1, Map.of()),
+        new ClientReply<>(client, reply));
     return reply;
   }
 
   private CapturedReply<IncrementalAlterConfigsResponseData> alter(String key, String value) {
     var reply = new CapturedReply<IncrementalAlterConfigsResponseData>();
-    cluster.controller.incrementalAlterConfigs(AdminRequests.alterConfig(ConfigResource.Type.TOPIC, "t", key, value), reply);
+    cluster.controller.incrementalAlterConfigs(
+        AdminRequests.alterConfig(ConfigResource.Type.TOPIC, "t", key, value), reply);
     return reply;
   }
 }

@@ -24,7 +24,8 @@ class SilentReplicasTest {
   void aDeletionNamesTheSilentReplicas() {
     silenceTheIsr();
 
-    cluster.controller.deleteTopics(AdminRequests.deleteTopics(List.of("t"), 6), new CapturedReply<>());
+    cluster.controller.deleteTopics(
+        AdminRequests.deleteTopics(List.of("t"), 6), new CapturedReply<>());
 
     assertWarned();
   }

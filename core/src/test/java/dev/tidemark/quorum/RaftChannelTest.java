@@ -36,7 +36,8 @@ class RaftChannelTest {
   private final RaftChannel channel =
       new RaftChannel(
           new VirtualDialer(shard),
-          shard, new TimeoutFloor(QuorumTimeouts.DEFAULTS),
+          shard,
+          new TimeoutFloor(QuorumTimeouts.DEFAULTS),
           outbox,
           () -> LeaderAndEpoch.UNKNOWN,
           new QuorumNodeConfig(

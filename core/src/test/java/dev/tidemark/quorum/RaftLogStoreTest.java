@@ -449,7 +449,9 @@ class RaftLogStoreTest {
     RaftLogStore log = open();
     assertThat(topics(log)).containsExactly("a", "b");
     assertThat(log.lastFetchedEpoch()).isEqualTo(1);
-    assertThat(new ElectionStateStore(dir(), 1, id -> true, new SyncTimer(new VirtualClock(0))).readElectionState())
+    assertThat(
+            new ElectionStateStore(dir(), 1, id -> true, new SyncTimer(new VirtualClock(0)))
+                .readElectionState())
         .hasValueSatisfying(
             state -> {
               assertThat(state.epoch()).isEqualTo(1);

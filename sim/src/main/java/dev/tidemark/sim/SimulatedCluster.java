@@ -279,7 +279,8 @@ public final class SimulatedCluster {
   }
 
   /** Sends a request with this client id, on a connection of its own. */
-  public Sent sendAs(String clientId, int nodeId, int port, ApiKeys api, int version, ApiMessage request) {
+  public Sent sendAs(
+      String clientId, int nodeId, int port, ApiKeys api, int version, ApiMessage request) {
     PeerConnection peer =
         new PeerConnection(
             new VirtualDialer(client), client.timers(), clientId, node(nodeId).host(), port);

@@ -80,7 +80,12 @@ class AdminBurstTest {
 
     Sent other =
         watched.cluster.sendAs(
-            "other", broker, ClusterNode.PORT, ApiKeys.INCREMENTAL_ALTER_CONFIGS, 1, groupChange(0));
+            "other",
+            broker,
+            ClusterNode.PORT,
+            ApiKeys.INCREMENTAL_ALTER_CONFIGS,
+            1,
+            groupChange(0));
     assertThat(msUntilDone(watched, List.of(other))).isLessThan(200);
     watched.runForMs(3_500);
     lost.kill();

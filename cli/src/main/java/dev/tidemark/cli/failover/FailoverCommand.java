@@ -2,7 +2,6 @@ package dev.tidemark.cli.failover;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.tidemark.cli.topic.SilentReplicaWarning;
 import dev.tidemark.cli.common.BootstrapOptions;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.DurationConverter;
@@ -10,6 +9,7 @@ import dev.tidemark.cli.common.ExitCodes;
 import dev.tidemark.cli.common.OutputOptions;
 import dev.tidemark.cli.common.WaitNotice;
 import dev.tidemark.cli.failover.MoveProgress.Outcome;
+import dev.tidemark.cli.topic.SilentReplicaWarning;
 import dev.tidemark.replica.LostTailEntry;
 import dev.tidemark.server.survey.ClusterCalls;
 import dev.tidemark.server.survey.HiddenTopics;
@@ -100,7 +100,9 @@ public final class FailoverCommand implements Callable<Integer> {
       FailoverReport.printCandidates(plan.candidates());
       for (FailoverPlan.Move move : plan.moves()) {
         if (move.isUnclean()) {
-          SilentReplicaWarning.of(move.partition(), move.before().replicas(), survey.reports().keySet()).ifPresent(System.out::println);
+          SilentReplicaWarning.of(
+                  move.partition(), move.before().replicas(), survey.reports().keySet())
+              .ifPresent(System.out::println);
         }
       }
     }

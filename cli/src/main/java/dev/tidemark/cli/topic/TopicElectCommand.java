@@ -1,13 +1,12 @@
 package dev.tidemark.cli.topic;
 
-import java.util.Collection;
-import org.apache.kafka.common.Node;
 import dev.tidemark.cli.cluster.ClusterState;
 import dev.tidemark.cli.cluster.Topics;
 import dev.tidemark.cli.common.AdminCommand;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.FailureText;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.ElectionNotNeededException;
@@ -62,7 +62,8 @@ final class TopicElectCommand extends AdminCommand {
         TopicPartition partition = new TopicPartition(name, one.partition());
         partitions.add(partition);
         if (unclean && (one.leader() == null || one.leader().isEmpty())) {
-          SilentReplicaWarning.of(partition, ids(one.replicas()), live).ifPresent(System.out::println);
+          SilentReplicaWarning.of(partition, ids(one.replicas()), live)
+              .ifPresent(System.out::println);
         }
       }
     }

@@ -1,7 +1,7 @@
 package dev.tidemark.api.admin;
 
-import dev.tidemark.api.ForwardingHandler;
 import dev.tidemark.api.ControllerResponder;
+import dev.tidemark.api.ForwardingHandler;
 import dev.tidemark.controller.ControllerCalls;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
@@ -53,12 +53,14 @@ public final class AclHandler implements RequestHandler {
               .setResources(DescribeAclsResponse.aclsResources(matching)));
     } else if (request.body() instanceof DeleteAclsRequest delete) {
       List<AclBindingFilter> filters = delete.filters();
-      controller.callFor(ForwardingHandler.clientOf(request), 
+      controller.callFor(
+          ForwardingHandler.clientOf(request),
           (active, reply) -> active.deleteAcls(filters, reply),
           new ControllerResponder<DeleteAclsResponseData>(request));
     } else {
       CreateAclsRequestData data = request.data(CreateAclsRequestData.class);
-      controller.callFor(ForwardingHandler.clientOf(request), 
+      controller.callFor(
+          ForwardingHandler.clientOf(request),
           (active, reply) -> active.createAcls(data, reply),
           new ControllerResponder<CreateAclsResponseData>(request));
     }

@@ -1,7 +1,7 @@
 package dev.tidemark.api.admin;
 
-import dev.tidemark.api.ForwardingHandler;
 import dev.tidemark.api.ControllerResponder;
+import dev.tidemark.api.ForwardingHandler;
 import dev.tidemark.controller.ControllerCalls;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
@@ -20,7 +20,8 @@ public final class AlterPartitionReassignmentsHandler implements RequestHandler 
   public void handle(Request request) {
     AlterPartitionReassignmentsRequestData data =
         request.data(AlterPartitionReassignmentsRequestData.class);
-    controller.callFor(ForwardingHandler.clientOf(request), 
+    controller.callFor(
+        ForwardingHandler.clientOf(request),
         (active, reply) -> active.alterPartitionReassignments(data, reply),
         new ControllerResponder<AlterPartitionReassignmentsResponseData>(request));
   }

@@ -1,7 +1,7 @@
 package dev.tidemark.api.admin;
 
-import dev.tidemark.api.ForwardingHandler;
 import dev.tidemark.api.ControllerResponder;
+import dev.tidemark.api.ForwardingHandler;
 import dev.tidemark.api.SpaceForPartitions;
 import dev.tidemark.controller.ControllerCalls;
 import dev.tidemark.network.Request;
@@ -24,7 +24,8 @@ public final class CreatePartitionsHandler implements RequestHandler {
     CreatePartitionsRequestData data = request.data(CreatePartitionsRequestData.class);
     freeSpace.check(
         () ->
-            controller.callFor(ForwardingHandler.clientOf(request), 
+            controller.callFor(
+                ForwardingHandler.clientOf(request),
                 (active, reply) -> active.createPartitions(data, reply),
                 new ControllerResponder<CreatePartitionsResponseData>(request)),
         request::fail);

@@ -34,8 +34,10 @@ public final class CreateTopicsHandler implements RequestHandler {
     CreateTopicsRequestData data = request.data(CreateTopicsRequestData.class);
     freeSpace.check(
         () ->
-            controller.callFor(ForwardingHandler.clientOf(request), 
-                (active, reply) -> active.createTopics(data, reply), new CreationReply(request)),
+            controller.callFor(
+                ForwardingHandler.clientOf(request),
+                (active, reply) -> active.createTopics(data, reply),
+                new CreationReply(request)),
         request::fail);
   }
 

@@ -1,7 +1,7 @@
 package dev.tidemark.api.admin;
 
-import dev.tidemark.api.ForwardingHandler;
 import dev.tidemark.api.ControllerResponder;
+import dev.tidemark.api.ForwardingHandler;
 import dev.tidemark.controller.ControllerCalls;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
@@ -19,7 +19,8 @@ public final class DeleteTopicsHandler implements RequestHandler {
   @Override
   public void handle(Request request) {
     DeleteTopicsRequestData data = request.data(DeleteTopicsRequestData.class);
-    controller.callFor(ForwardingHandler.clientOf(request), 
+    controller.callFor(
+        ForwardingHandler.clientOf(request),
         (active, reply) -> active.deleteTopics(data, reply),
         new ControllerResponder<DeleteTopicsResponseData>(request));
   }

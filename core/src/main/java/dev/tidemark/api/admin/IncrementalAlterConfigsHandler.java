@@ -32,7 +32,10 @@ public final class IncrementalAlterConfigsHandler implements RequestHandler {
     /** Calls the controller in this process. */
     static Alterer of(ControllerCalls controller) {
       return (request, data, reply) ->
-          controller.callFor(ForwardingHandler.clientOf(request), (active, done) -> active.incrementalAlterConfigs(data, done), reply);
+          controller.callFor(
+              ForwardingHandler.clientOf(request),
+              (active, done) -> active.incrementalAlterConfigs(data, done),
+              reply);
     }
   }
 

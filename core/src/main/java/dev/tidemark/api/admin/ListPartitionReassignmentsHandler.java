@@ -1,7 +1,7 @@
 package dev.tidemark.api.admin;
 
-import dev.tidemark.api.ForwardingHandler;
 import dev.tidemark.api.ControllerResponder;
+import dev.tidemark.api.ForwardingHandler;
 import dev.tidemark.controller.ControllerCalls;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
@@ -20,7 +20,8 @@ public final class ListPartitionReassignmentsHandler implements RequestHandler {
   public void handle(Request request) {
     ListPartitionReassignmentsRequestData data =
         request.data(ListPartitionReassignmentsRequestData.class);
-    controller.callFor(ForwardingHandler.clientOf(request), 
+    controller.callFor(
+        ForwardingHandler.clientOf(request),
         (active, reply) -> active.listPartitionReassignments(data, reply),
         new ControllerResponder<ListPartitionReassignmentsResponseData>(request));
   }

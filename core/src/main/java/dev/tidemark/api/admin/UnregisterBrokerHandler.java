@@ -19,7 +19,8 @@ public final class UnregisterBrokerHandler implements RequestHandler {
   @Override
   public void handle(Request request) {
     int brokerId = request.data(UnregisterBrokerRequestData.class).brokerId();
-    controller.<Integer>callFor(ForwardingHandler.clientOf(request), 
+    controller.<Integer>callFor(
+        ForwardingHandler.clientOf(request),
         (active, reply) -> active.unregisterBroker(brokerId, reply),
         Reply.of(removedId -> request.respond(new UnregisterBrokerResponseData()), request::fail));
   }

@@ -1,7 +1,7 @@
 package dev.tidemark.api.admin;
 
-import dev.tidemark.api.ForwardingHandler;
 import dev.tidemark.api.ControllerResponder;
+import dev.tidemark.api.ForwardingHandler;
 import dev.tidemark.controller.ControllerCalls;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
@@ -19,7 +19,8 @@ public final class UpdateFeaturesHandler implements RequestHandler {
   @Override
   public void handle(Request request) {
     UpdateFeaturesRequestData data = request.data(UpdateFeaturesRequestData.class);
-    controller.callFor(ForwardingHandler.clientOf(request), 
+    controller.callFor(
+        ForwardingHandler.clientOf(request),
         (active, reply) -> active.updateFeatures(data, request.version(), reply),
         new ControllerResponder<UpdateFeaturesResponseData>(request));
   }

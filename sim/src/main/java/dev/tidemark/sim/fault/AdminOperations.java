@@ -177,8 +177,14 @@ final class AdminOperations {
       if (context.randomness.chance(10)) {
         changeTopics();
       } else {
-        send(ApiKeys.INCREMENTAL_ALTER_CONFIGS, 1, AdminRequests.alterConfig(ConfigResource.Type.GROUP,
-            "burst-" + context.randomness.nextInt(BURST_GROUPS), "share.auto.offset.reset", context.pick(List.of("earliest", "latest"))));
+        send(
+            ApiKeys.INCREMENTAL_ALTER_CONFIGS,
+            1,
+            AdminRequests.alterConfig(
+                ConfigResource.Type.GROUP,
+                "burst-" + context.randomness.nextInt(BURST_GROUPS),
+                "share.auto.offset.reset",
+                context.pick(List.of("earliest", "latest"))));
       }
     }
   }

@@ -2,13 +2,13 @@ package dev.tidemark.sim.fault;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.Comparator;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.sim.check.TransactionHistory;
 import dev.tidemark.virtual.ExceptionTrap;
 import dev.tidemark.virtual.SimShard;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;

@@ -40,7 +40,10 @@ final class TransientDiskFaults {
     List<ClusterNode> voters = context.cluster.all().stream().filter(ClusterNode::isVoter).toList();
     int maxSyncMs = 1 + context.randomness.nextInt(2 * MAX_SYNC_MS);
     voters.forEach(node -> node.machine().slowSyncs(maxSyncMs));
-    context.after(durationMs, "disks are fast again", () -> {
+    context.after(
+        durationMs,
+        "disks are fast again",
+        () -> {
           voters.forEach(node -> node.machine().slowSyncs(0));
           onDone.run();
         });
