@@ -1,5 +1,6 @@
 package dev.tidemark.sim;
 
+import org.junit.jupiter.params.provider.EnumSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.ContainedException;
@@ -37,10 +38,14 @@ class ExceptionSweepTest {
     "FILE, true"
   })
   void aNodeThatHasCaughtAnExceptionServesAndLeaksNothing(PortCall call, boolean inBackground)
-      throws IOException {
-    List<String> faults = new ArrayList<>();
+      throws IOException { sweep(call, inBackground, false); }
+
+@ParameterizedTest @EnumSource(names = {"TIMER", "EXECUTE"})
+void theSameHoldsWithoutALease(PortCall call) throws IOException { sweep(call, false, true); }
+
+private static void sweep(PortCall call, boolean inBackground, boolean withoutLease) throws IOException { List<String> faults = new ArrayList<>();
     int sites = 0;
-    while (throwAt(call, inBackground, sites, faults)) {
+    while (throwAt(call, inBackground, withoutLease, sites, faults)) {
       sites++;
     }
 
@@ -50,7 +55,7 @@ class ExceptionSweepTest {
   }
 
   /** Returns false if the workload has fewer call sites. */
-  private static boolean throwAt(PortCall call, boolean inBackground, int site, List<String> faults)
+  private static boolean throwAt(PortCall call, boolean inBackground, boolean withoutLease, int site, List<String> faults)
       throws IOException {
     ClusterDriver cluster = new ClusterDriver(1, 2);
     ClusterNode leader = cluster.broker(1);
@@ -64,7 +69,9 @@ class ExceptionSweepTest {
                 topic, List.of(1, 2), "flush.messages", topic.equals("d") ? "1" : "1000"));
     cluster.produceAll(1, "a", "w");
     cluster.produceAll(1, "b", "w");
-    List<RuntimeException> uncaught = new ArrayList<>();
+    ClusterNode controller = cluster.broker(3);
+if (withoutLease) { controller.stallMetadata(true); cluster.await(() -> !leader.insight().mayServe()); }
+List<RuntimeException> uncaught = new ArrayList<>();
     ExceptionTrap trap = new ExceptionTrap(call, inBackground, leader.dataShards()::contains, site);
     leader.machine().setTrap(trap, (shard, failure) -> uncaught.add(failure));
 
@@ -72,7 +79,7 @@ class ExceptionSweepTest {
     if (trap.thrown() == null) {
       return false;
     }
-    cluster.runForMs(8_000);
+    controller.stallMetadata(false); cluster.runForMs(8_000);
 
     // After any other exception the node reports that it needs a restart.
     if (uncaught.stream().allMatch(ContainedException.class::isInstance)) {
