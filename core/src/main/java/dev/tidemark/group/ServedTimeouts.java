@@ -8,12 +8,15 @@ import org.apache.kafka.coordinator.common.runtime.CoordinatorEvent;
 import org.apache.kafka.server.util.timer.TimerTask;
 
 /**
- * Restarts a group's timeout if the broker has rejected requests for its offsets partition
- * meanwhile, so that no member expires for time in which it was not served. Owned by the shard.
+ * Postpones a group's timeout while the broker rejects requests for its offsets partition, so that
+ * no member expires for time in which it was not served. Owned by the shard.
  */
 final class ServedTimeouts implements Consumer<TimerTask> {
   /** Part of the name of the events that the coordinator's own timer starts. */
   private static final String TIMEOUT = "name=Timeout(";
+
+  /** Enough for a rejected member to find its coordinator again and send a heartbeat. */
+  private static final long RETURN_MS = 10_000;
 
   private final Shard shard;
   private final ShardEvents events;
@@ -39,7 +42,8 @@ final class ServedTimeouts implements Consumer<TimerTask> {
 
   /** The event does nothing if a heartbeat has replaced the timeout by then. */
   private void enqueueWhenDue(CoordinatorEvent event, long timeoutMs) {
-    long dueMs = lastRejectionMs.applyAsLong(event.key()) + Math.max(0, timeoutMs);
+    long dueMs =
+        lastRejectionMs.applyAsLong(event.key()) + Math.max(0, Math.min(RETURN_MS, timeoutMs));
     long nowMs = shard.clock().monotonicMs();
     if (dueMs > nowMs && event.toString().contains(TIMEOUT)) {
       shard.timers().schedule(dueMs - nowMs, () -> enqueueWhenDue(event, timeoutMs));

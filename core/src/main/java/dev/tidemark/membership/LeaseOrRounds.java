@@ -5,24 +5,34 @@ import dev.tidemark.env.Shard;
 import dev.tidemark.replica.LeaderProofs;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.ReplicaRounds;
+import dev.tidemark.replica.WaitingAcknowledgement;
 import dev.tidemark.shard.ShardCalls;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
  * Proves the leaders of one shard by the broker's lease, or else by replica rounds.
  *
- * <p>From the first request that finds no lease until the renewal, a timer keeps rounds going, so
+ * <p>From the first request that lacks the lease until the renewal, a timer keeps rounds going, so
  * that most requests find a recent one. A leader without one makes requests wait only at the start
  * of that period, when the renewal or a first round is likely to come. Later it rejects them at
  * once, or it would delay the other partitions of their connections.
  */
 public final class LeaseOrRounds implements LeaderProofs {
-  /** How long a confirmed round counts as recent, from its start. */
-  private static final long RECENT_MS = 1_000;
+  /**
+   * How long a confirmed round counts as recent, from its start. It covers two slow fetches, or a
+   * fetcher's backoff, and for an isolated leader it ends with the default session.
+   */
+  private static final long RECENT_MS = 3_000;
+
+  private static final long WATCH_MS = 1_000;
 
   private static final long TICK_MS = 100;
 
@@ -38,6 +48,9 @@ public final class LeaseOrRounds implements LeaderProofs {
   private final Consumer<Consumer<PartitionLeader>> forEachLeader;
   private final Shard shard;
   private final Map<PartitionLeader, ArrayDeque<Waiter>> waiting = new LinkedHashMap<>();
+
+  /** The acks=1 writes that wait for their commit, unless the lease is renewed first. */
+  private final Set<Runnable> awaitingRenewal = new LinkedHashSet<>();
 
   private long lastTickMs;
   private long graceStartMs;
@@ -60,6 +73,9 @@ public final class LeaseOrRounds implements LeaderProofs {
     this.shard = shards.shard(shards.here());
     rounds.setListener(this::scheduleCheck);
     lease.whenGranted(() -> shard.execute(this::check));
+    if (lease.isEnabled()) {
+      shard.timers().schedule(WATCH_MS, this::watchLease);
+    }
   }
 
   @Override
@@ -107,16 +123,44 @@ public final class LeaseOrRounds implements LeaderProofs {
   }
 
   @Override
-  public boolean needsCommit(PartitionLeader leader) {
-    // Starts before the lease ends, since an acks=1 response could not be sent after that.
-    if (isStrict() || !lease.isEnding(nowMs())) {
-      return false;
+  public void whenStored(
+      PartitionLeader leader,
+      long endOffsetExclusive,
+      AtomicBoolean usesLease,
+      WaitingAcknowledgement done) {
+    // Stops using the lease before it ends, since the response could not be sent after that.
+    if (!needsRounds() || !hasRecentRound(leader)) {
+      usesLease.set(true);
+      leader.whenStored(endOffsetExclusive, done);
+      return;
     }
-    boolean awaitsCommit = hasRecentRound(leader);
-    if (awaitsCommit) {
-      startTicking();
+    startTicking();
+    Runnable byLease = () -> whenStored(leader, endOffsetExclusive, usesLease, done);
+    awaitingRenewal.add(byLease);
+    leader.whenCommitted(
+        endOffsetExclusive,
+        error -> {
+          if (awaitingRenewal.remove(byLease)) {
+            done.onAcknowledged(error);
+          }
+        });
+  }
+
+  private boolean needsRounds() {
+    return !isStrict() && lease.isEnding(nowMs());
+  }
+
+  /** Notices the end of the lease even if all clients already wait for responses. */
+  private void watchLease() {
+    shard.timers().schedule(WATCH_MS, this::watchLease);
+    if (needsRounds()) {
+      forEachLeader.accept(
+          leader -> {
+            if (leader.awaitsCommit()) {
+              startTicking();
+            }
+          });
     }
-    return awaitsCommit;
   }
 
   private boolean mayBeProvenSoon(PartitionLeader leader) {
@@ -143,7 +187,7 @@ public final class LeaseOrRounds implements LeaderProofs {
   }
 
   private void tick() {
-    isTicking = !waiting.isEmpty() || (!isStrict() && lease.isEnding(nowMs()));
+    isTicking = !waiting.isEmpty() || !awaitingRenewal.isEmpty() || needsRounds();
     if (!isTicking) {
 
       return;
@@ -176,6 +220,13 @@ public final class LeaseOrRounds implements LeaderProofs {
 
   private void check() {
     isCheckScheduled = false;
+    if (!awaitingRenewal.isEmpty() && !lease.isEnding(nowMs())) {
+      for (Runnable write : List.copyOf(awaitingRenewal)) {
+        if (awaitingRenewal.remove(write)) {
+          write.run();
+        }
+      }
+    }
     new LinkedHashMap<>(waiting).forEach(this::complete);
     waiting.values().removeIf(ArrayDeque::isEmpty);
   }

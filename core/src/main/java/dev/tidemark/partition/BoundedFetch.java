@@ -29,7 +29,9 @@ final class BoundedFetch {
         wait.watch(gates.of(replica));
         boolean awaitsRound =
             replica instanceof PartitionLeader leader
-                && partitions.proofs().mayServe(leader)
+                && (config(leader).confirmByRound()
+                    ? partitions.mayServe()
+                    : partitions.proofs().mayServe(leader))
                 && leader.checkLatestOffset() == Errors.NONE;
         ready &= awaitsRound ? wait.isTimedOut() : wait.isRedirectDue();
       }

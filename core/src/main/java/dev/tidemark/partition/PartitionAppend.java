@@ -311,11 +311,10 @@ final class PartitionAppend implements WaitingAcknowledgement {
    */
   private void awaitAck(PartitionLeader leader, long endOffsetExclusive) {
     awaitsAck = batch.options().expectsResponse();
-    if (batch.options().waitsForIsr() || (awaitsAck && partitions.proofs().needsCommit(leader))) {
+    if (batch.options().waitsForIsr()) {
       leader.whenCommitted(endOffsetExclusive, this);
     } else if (awaitsAck) {
-      batch.options().usesLease().set(true);
-      leader.whenStored(endOffsetExclusive, this);
+      partitions.proofs().whenStored(leader, endOffsetExclusive, batch.options().usesLease(), this);
     }
   }
 

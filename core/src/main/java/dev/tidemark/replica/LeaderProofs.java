@@ -1,5 +1,6 @@
 package dev.tidemark.replica;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,8 +34,12 @@ public interface LeaderProofs {
         }
 
         @Override
-        public boolean needsCommit(PartitionLeader leader) {
-          return false;
+        public void whenStored(
+            PartitionLeader leader,
+            long endOffsetExclusive,
+            AtomicBoolean usesLease,
+            WaitingAcknowledgement done) {
+          leader.whenStored(endOffsetExclusive, done);
         }
       };
 
@@ -62,8 +67,17 @@ public interface LeaderProofs {
    */
   boolean awaitProof(PartitionLeader leader, Round round, Consumer<Boolean> done);
 
-  /** Whether a write with acks=1 must wait for its commit. */
-  boolean needsCommit(PartitionLeader leader);
+  /**
+   * Completes an acks=1 write once the leader has stored it under the lease, or else once it
+   * commits.
+   *
+   * @param usesLease set if the response may be sent only while the lease is held
+   */
+  void whenStored(
+      PartitionLeader leader,
+      long endOffsetExclusive,
+      AtomicBoolean usesLease,
+      WaitingAcknowledgement done);
 
   /**
    * Reports, at once or later, whether the lease or a {@link Round#NEW} round proves the leader.

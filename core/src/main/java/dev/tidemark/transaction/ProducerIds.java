@@ -7,7 +7,8 @@ import org.apache.kafka.server.common.ProducerIdsBlock;
 
 /**
  * Allocates producer ids from blocks that the controller has reserved. The next block is requested
- * when the current one is exhausted, and callers wait for it. Owned by the data shard.
+ * when half of the current one is used, so that producers can also start without a controller.
+ * Owned by the data shard.
  */
 public final class ProducerIds {
   /** The limit on callers that wait for a block. Further callers get a retriable error. */
@@ -16,6 +17,7 @@ public final class ProducerIds {
   private final BlockSource source;
   private final ArrayDeque<Reply<Long>> waiting = new ArrayDeque<>();
   private ProducerIdsBlock block = ProducerIdsBlock.EMPTY;
+  private ProducerIdsBlock spare = ProducerIdsBlock.EMPTY;
   private boolean requestInFlight;
 
   public ProducerIds(BlockSource source) {
@@ -30,7 +32,7 @@ public final class ProducerIds {
 
   /** Requests a block before the first producer needs one. */
   public void prefetch() {
-    if (block.equals(ProducerIdsBlock.EMPTY)) {
+    if (block.equals(ProducerIdsBlock.EMPTY) && spare.equals(ProducerIdsBlock.EMPTY)) {
       requestBlock();
     }
   }
@@ -38,7 +40,15 @@ public final class ProducerIds {
   /** Allocates the next id, immediately or once a block arrives. */
   public void next(Reply<Long> reply) {
     var id = block.claimNextId();
+    if (id.isEmpty() && !spare.equals(ProducerIdsBlock.EMPTY)) {
+      block = spare;
+      spare = ProducerIdsBlock.EMPTY;
+      id = block.claimNextId();
+    }
     if (id.isPresent()) {
+      if (id.get() == block.firstProducerId() + block.size() / 2) {
+        requestBlock();
+      }
       reply.succeed(id.get());
     } else if (waiting.size() >= MAX_WAITING) {
       reply.fail(
@@ -59,7 +69,7 @@ public final class ProducerIds {
         Reply.of(
             next -> {
               requestInFlight = false;
-              block = next;
+              spare = next;
               serveWaiting();
             },
             cause -> {
@@ -78,7 +88,7 @@ public final class ProducerIds {
 
   private void serveWaiting() {
     int count = waiting.size(); // callers that this block cannot serve wait again
-    for (int i = 0; i < count; i++) {
+    for (int i = 0; i < count && !waiting.isEmpty(); i++) {
       next(waiting.remove());
     }
   }

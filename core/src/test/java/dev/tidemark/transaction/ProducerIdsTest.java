@@ -29,4 +29,18 @@ class ProducerIdsTest {
 
     assertThat(served).hasSize(1);
   }
+
+  @Test
+  void theNextBlockIsReservedBeforeItIsNeeded() {
+    ProducerIds ids =
+        new ProducerIds(reply -> reply.succeed(new ProducerIdsBlock(1, 100L * requests++, 4)));
+    List<Long> served = new ArrayList<>();
+
+    for (int i = 0; i < 7; i++) {
+      ids.next(Reply.of(served::add, cause -> {}));
+    }
+
+    assertThat(served).containsExactly(0L, 1L, 2L, 3L, 100L, 101L, 102L);
+    assertThat(requests).isEqualTo(3);
+  }
 }

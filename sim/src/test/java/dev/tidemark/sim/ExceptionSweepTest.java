@@ -1,6 +1,5 @@
 package dev.tidemark.sim;
 
-import org.junit.jupiter.params.provider.EnumSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.ContainedException;
@@ -18,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Throws at one call site after another while a leader with several shards serves the data path.
@@ -38,12 +38,19 @@ class ExceptionSweepTest {
     "FILE, true"
   })
   void aNodeThatHasCaughtAnExceptionServesAndLeaksNothing(PortCall call, boolean inBackground)
-      throws IOException { sweep(call, inBackground, false); }
+      throws IOException {
+    sweep(call, inBackground, false);
+  }
 
-@ParameterizedTest @EnumSource(names = {"TIMER", "EXECUTE"})
-void theSameHoldsWithoutALease(PortCall call) throws IOException { sweep(call, false, true); }
+  @ParameterizedTest
+  @EnumSource(names = {"TIMER", "EXECUTE"})
+  void theSameHoldsWithoutALease(PortCall call) throws IOException {
+    sweep(call, false, true);
+  }
 
-private static void sweep(PortCall call, boolean inBackground, boolean withoutLease) throws IOException { List<String> faults = new ArrayList<>();
+  private static void sweep(PortCall call, boolean inBackground, boolean withoutLease)
+      throws IOException {
+    List<String> faults = new ArrayList<>();
     int sites = 0;
     while (throwAt(call, inBackground, withoutLease, sites, faults)) {
       sites++;
@@ -55,7 +62,8 @@ private static void sweep(PortCall call, boolean inBackground, boolean withoutLe
   }
 
   /** Returns false if the workload has fewer call sites. */
-  private static boolean throwAt(PortCall call, boolean inBackground, boolean withoutLease, int site, List<String> faults)
+  private static boolean throwAt(
+      PortCall call, boolean inBackground, boolean withoutLease, int site, List<String> faults)
       throws IOException {
     ClusterDriver cluster = new ClusterDriver(1, 2);
     ClusterNode leader = cluster.broker(1);
@@ -70,8 +78,11 @@ private static void sweep(PortCall call, boolean inBackground, boolean withoutLe
     cluster.produceAll(1, "a", "w");
     cluster.produceAll(1, "b", "w");
     ClusterNode controller = cluster.broker(3);
-if (withoutLease) { controller.stallMetadata(true); cluster.await(() -> !leader.insight().mayServe()); }
-List<RuntimeException> uncaught = new ArrayList<>();
+    if (withoutLease) {
+      controller.stallMetadata(true);
+      cluster.await(() -> !leader.insight().mayServe());
+    }
+    List<RuntimeException> uncaught = new ArrayList<>();
     ExceptionTrap trap = new ExceptionTrap(call, inBackground, leader.dataShards()::contains, site);
     leader.machine().setTrap(trap, (shard, failure) -> uncaught.add(failure));
 
@@ -79,7 +90,8 @@ List<RuntimeException> uncaught = new ArrayList<>();
     if (trap.thrown() == null) {
       return false;
     }
-    controller.stallMetadata(false); cluster.runForMs(8_000);
+    controller.stallMetadata(false);
+    cluster.runForMs(8_000);
 
     // After any other exception the node reports that it needs a restart.
     if (uncaught.stream().allMatch(ContainedException.class::isInstance)) {

@@ -76,7 +76,7 @@ class WithoutLeaseTest extends ShareGroupFixture {
 
     assertThat(cluster.endOffset(2, "t")).isEqualTo(1);
     assertThat(write.isDone()).isFalse();
-    cluster.runForMs(1_000);
+    cluster.runForMs(3_000);
     assertThat(write.awaitResult()).isEqualTo(NOT_LEADER);
   }
 
@@ -128,7 +128,7 @@ class WithoutLeaseTest extends ShareGroupFixture {
         "majority", List.of(1, 2, 3), "tidemark.commit.slack", "1", "min.insync.replicas", "2");
     loseQuorum();
     cluster.broker(3).kill();
-    cluster.runForMs(1_100);
+    cluster.runForMs(3_100);
     assertThat(write("t", 1)).isEqualTo(NOT_LEADER);
     long startMs = cluster.nowMs();
 
@@ -187,10 +187,11 @@ class WithoutLeaseTest extends ShareGroupFixture {
       cluster.runForMs(5_000);
     }
     cluster.broker(CONTROLLER).start();
+    cluster.runForMs(3_000);
 
     for (int i = 0; i < 6; i++) {
-      cluster.runForMs(10_000);
       assertThat(member.heartbeat(epoch).errorCode()).isZero();
+      cluster.runForMs(10_000);
     }
     cluster.runForMs(50_000);
     assertThat(member.heartbeat(epoch).errorCode()).isEqualTo(Errors.UNKNOWN_MEMBER_ID.code());
@@ -221,5 +222,78 @@ class WithoutLeaseTest extends ShareGroupFixture {
 
     assertThat(List.of(init.outcome(), commit.outcome())).containsOnly("NONE");
     assertThat(stage.log(3)).map(String::valueOf).containsExactly("0:a", "0:(commit)");
+  }
+
+  @Test
+  void aFollowerThatPausesOrReconnectsFailsNoWrite() throws IOException {
+    startWith();
+    loseQuorum();
+
+    for (int i = 0; i < 3; i++) {
+      cluster.broker(3).machine().freeze();
+      ClusterDriver.Exchange write = cluster.produce(1, "t", -1, 30_000, "v");
+      cluster.runForMs(1_200);
+      cluster.broker(3).machine().wake();
+      assertThat(cluster.awaitResult(write)).isEqualTo(Errors.NONE);
+    }
+    cluster.runForMs(500);
+    cluster.cluster().network.resetBetween("n1", "n2");
+    assertThat(write("t", -1)).isEqualTo(Errors.NONE);
+  }
+
+  @Test
+  void anIsolatedLeaderReleasesItsOnlyWrite() throws IOException {
+    startWith();
+    List.of(2, 3, CONTROLLER).forEach(other -> cluster.cut(1, other));
+    long startMs = cluster.nowMs();
+
+    assertThat(write("t", -1)).isEqualTo(NOT_LEADER);
+    assertThat(cluster.nowMs() - startMs).isLessThan(4_000);
+  }
+
+  @Test
+  void aRenewalCompletesAWriteWithAcksOne() throws IOException {
+    startWith();
+    loseQuorum();
+    cluster.cut(1, 3);
+    ClusterDriver.Exchange write = cluster.produce(1, "t", 1, 30_000, "v");
+    cluster.runForMs(10);
+
+    cluster.broker(CONTROLLER).start();
+
+    assertThat(cluster.awaitResult(write)).isEqualTo(Errors.NONE);
+    assertThat(cluster.highWatermark(1, "t")).isZero();
+  }
+
+  @Test
+  void aControllerThatWakesMovesNoLeader() throws IOException {
+    startWith();
+    cluster.broker(CONTROLLER).machine().freeze();
+    cluster.runForMs(15_000);
+
+    cluster.broker(CONTROLLER).machine().wake();
+
+    for (int i = 0; i < 50; i++) {
+      assertThat(write("t", 1)).isEqualTo(Errors.NONE);
+      cluster.runForMs(100);
+    }
+  }
+
+  @Test
+  void aDeadMemberExpiresBetweenRecurringRejections() throws IOException {
+    startWith();
+    ShareClient dead = member("dead");
+    int epoch = dead.heartbeat(0).memberEpoch();
+    ShareClient live = member("live");
+    loseQuorum();
+
+    for (int i = 0; i < 3; i++) {
+      cluster.broker(3).machine().freeze();
+      assertThat(live.heartbeat(0).errorCode()).isEqualTo(Errors.NOT_COORDINATOR.code());
+      cluster.broker(3).machine().wake();
+      cluster.runForMs(20_000);
+    }
+
+    assertThat(dead.heartbeat(epoch).errorCode()).isEqualTo(Errors.UNKNOWN_MEMBER_ID.code());
   }
 }

@@ -1,6 +1,5 @@
 package dev.tidemark.replica.fetch;
 
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +15,7 @@ import dev.tidemark.virtual.VirtualTimers;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -29,7 +29,8 @@ class ReplicaFetchSessionTest {
 
   private final TwoBrokers brokers = new TwoBrokers();
   private final VirtualTimers timers = brokers.timers;
-  private final ReplicaRounds rounds = new ReplicaRounds(brokers.context(1).clock(), timers); private ReplicaSessionConfig serving = ReplicaSessionConfig.defaults();
+  private final ReplicaRounds rounds = new ReplicaRounds(brokers.context(1).clock(), timers);
+  private ReplicaSessionConfig serving = ReplicaSessionConfig.defaults();
   private ReplicaFetcherConfig fetching = ReplicaFetcherConfig.defaults();
   private ReplicaFetchSession session;
   private Wire wire;
@@ -53,11 +54,7 @@ class ReplicaFetchSessionTest {
         };
     session =
         new ReplicaFetchSession(
-            source,
-            serving,
-            brokers.leaderThrottle,
-            brokers.context(1),
-            rounds);
+            source, serving, brokers.leaderThrottle, brokers.context(1), rounds);
     wire = new Wire(brokers, session);
     fetcher = new ReplicaFetcher(1, fetching, wire, brokers.followerThrottle(), brokers.context(2));
     for (int i = 0; i < partitions; i++) {
@@ -389,29 +386,32 @@ class ReplicaFetchSessionTest {
     assertThat(wire.responses).isNotEmpty().allMatch(response -> response.responses().isEmpty());
   }
 
-@Test void aFetchThatWasInFlightConfirmsNoLaterRound() throws Exception {
-start(1);
-PartitionLeader leader = brokers.leaders.get(0);
-long first = rounds.request();
-timers.advanceMs(Wire.LATENCY_MS);
+  @Test
+  void aFetchThatWasInFlightConfirmsNoLaterRound() throws Exception {
+    start(1);
+    PartitionLeader leader = brokers.leaders.get(0);
+    long first = rounds.request();
+    timers.advanceMs(Wire.LATENCY_MS);
 
-long second = rounds.request();
-timers.advanceMs(Wire.LATENCY_MS);
+    long second = rounds.request();
+    timers.advanceMs(Wire.LATENCY_MS);
 
-assertThat(leader.hasConfirmedRound(first)).isTrue();
-assertThat(leader.hasConfirmedRound(second)).isFalse();
-timers.advanceMs(ROUND_TRIP_MS);
-assertThat(leader.hasConfirmedRound(second)).isTrue();
-}
+    assertThat(leader.hasConfirmedRound(first)).isTrue();
+    assertThat(leader.hasConfirmedRound(second)).isFalse();
+    timers.advanceMs(ROUND_TRIP_MS);
+    assertThat(leader.hasConfirmedRound(second)).isTrue();
+  }
 
-@Test void aFollowerConfirmsOnlyThePartitionsThatItFollowsInTheSameEpoch() throws Exception {
-start(3);
-fetcher.remove(brokers.followers.get(0));
-brokers.followers.get(1).onLeader(1, brokers.leaders.get(1).leaderEpoch() + 1);
+  @Test
+  void aFollowerConfirmsOnlyThePartitionsThatItFollowsInTheSameEpoch() throws Exception {
+    start(3);
+    fetcher.remove(brokers.followers.get(0));
+    brokers.followers.get(1).onLeader(1, brokers.leaders.get(1).leaderEpoch() + 1);
 
-long round = rounds.request();
-timers.advanceMs(3 * ROUND_TRIP_MS);
+    long round = rounds.request();
+    timers.advanceMs(3 * ROUND_TRIP_MS);
 
-assertThat(IntStream.range(0, 3).filter(i -> brokers.leaders.get(i).hasConfirmedRound(round))).containsExactly(2);
-}
+    assertThat(IntStream.range(0, 3).filter(i -> brokers.leaders.get(i).hasConfirmedRound(round)))
+        .containsExactly(2);
+  }
 }

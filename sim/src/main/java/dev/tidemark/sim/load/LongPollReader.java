@@ -23,7 +23,7 @@ public final class LongPollReader {
   private static final int MAX_PAUSE_MS = 200;
 
   /** The age of a round that still allows a Fetch, with an allowance for clock drift. */
-  private static final int RECENT_ROUND_MS = 1_010;
+  private static final int RECENT_ROUND_MS = 3_010;
 
   private final ClusterClient client;
   private final ClusterNode node;
