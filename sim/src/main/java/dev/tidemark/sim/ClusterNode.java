@@ -27,9 +27,11 @@ import dev.tidemark.virtual.VirtualNetwork;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
@@ -64,6 +66,7 @@ public final class ClusterNode {
   private final VirtualNetwork network;
   private final InitialVoters voters;
   private final Map<String, String> properties = new TreeMap<>();
+  private final Set<String> damaged = new HashSet<>();
   private final List<String> failures = new ArrayList<>();
   private @Nullable String lastFatalError;
   private List<String> onlineLogDirs;
@@ -80,6 +83,7 @@ public final class ClusterNode {
   private int fatalErrors;
   private int incarnation;
   private boolean ready;
+  private boolean shuttingDown;
   private boolean stopped;
   private boolean running;
 
@@ -177,7 +181,13 @@ public final class ClusterNode {
 
   /** Notifies the observer that files in a partition directory are about to be damaged. */
   public void notifyDamage(String dirName) {
+    damaged.add(dirName);
     observer.beforeDamage(this, dirName);
+  }
+
+  /** Whether a fault has ever damaged this partition directory. */
+  public boolean wasDamaged(String dirName) {
+    return damaged.contains(dirName);
   }
 
   public int id() {
@@ -242,6 +252,7 @@ public final class ClusterNode {
   public void start() {
     incarnation++;
     ready = false;
+    shuttingDown = false;
     stopped = false;
     running = true;
     List<SimShard> data =
@@ -360,6 +371,11 @@ public final class ClusterNode {
   public <T> T config(ConfigDefinition<T> definition) {
     String text = properties.get(definition.name());
     return text == null ? requireNonNull(definition.defaultValue()) : definition.parse(text);
+  }
+
+  /** Whether the node is configured to serve only under its lease. */
+  public boolean hasStrictLease() {
+    return config(SupportedConfigs.TIDEMARK_LEADER_LEASE).equals("strict");
   }
 
   public boolean hasSmallHeap() {
@@ -482,6 +498,7 @@ public final class ClusterNode {
     if (stopping == null) {
       throw new IllegalStateException("the node was not started");
     }
+    shuttingDown = true;
     stopping.controlledShutdown(
         Reply.of(
             node -> stopping.stop(new Stopped()), cause -> failures.add(String.valueOf(cause))));
@@ -508,6 +525,11 @@ public final class ClusterNode {
   /** Whether the node has started and serves clients. */
   public boolean isReady() {
     return ready;
+  }
+
+  /** Whether a controlled shutdown has begun since the last start. */
+  public boolean isShuttingDown() {
+    return shuttingDown;
   }
 
   /** Whether the process is running. */

@@ -18,6 +18,8 @@ public final class Coverage implements Consumer<SentFrame> {
   private final Set<Feature> features = EnumSet.noneOf(Feature.class);
   private final Set<ApiKeys> apis = EnumSet.noneOf(ApiKeys.class);
   private final SortedSet<String> configs = new TreeSet<>();
+  private long bystanderRequests;
+  private long bystanderRequestsWithoutLease;
 
   /** Records the feature if it is enabled, and returns {@code isOn}. */
   boolean addIf(Feature feature, boolean isOn) {
@@ -35,6 +37,8 @@ public final class Coverage implements Consumer<SentFrame> {
     features.addAll(other.features);
     apis.addAll(other.apis);
     configs.addAll(other.configs);
+    bystanderRequests += other.bystanderRequests;
+    bystanderRequestsWithoutLease += other.bystanderRequestsWithoutLease;
   }
 
   @Override
@@ -62,5 +66,20 @@ public final class Coverage implements Consumer<SentFrame> {
   /** The node and topic configs that were set. */
   public Set<String> configs() {
     return configs;
+  }
+
+  void addBystanderRequest(boolean withoutLease) {
+    bystanderRequests++;
+    bystanderRequestsWithoutLease += withoutLease ? 1 : 0;
+  }
+
+  /** How many requests were held to the bystanders' time limit. */
+  public long bystanderRequests() {
+    return bystanderRequests;
+  }
+
+  /** How many of those a leader served without its lease. */
+  public long bystanderRequestsWithoutLease() {
+    return bystanderRequestsWithoutLease;
   }
 }

@@ -75,6 +75,9 @@ public final class CoverageReport {
     lines.add(
         "pairs of feature and fault that ran together: %d of %d"
             .formatted(met, Feature.values().length * FaultKind.values().length));
+    lines.add(
+        "judged requests of bystanders: %,d, of which %,d without a lease"
+            .formatted(total.bystanderRequests(), total.bystanderRequestsWithoutLease()));
     lines.add("APIs: " + String.join(", ", total.apis().stream().map(api -> api.name).toList()));
     lines.add("configs: " + String.join(", ", total.configs()));
     return lines;

@@ -7,6 +7,7 @@ import dev.tidemark.sim.check.ClusterChecks;
 import dev.tidemark.sim.check.GroupHistory;
 import dev.tidemark.sim.check.HighWatermarkPropagation;
 import dev.tidemark.sim.check.PartitionHistory;
+import dev.tidemark.sim.check.ReplicaHealth;
 import dev.tidemark.sim.check.TransactionHistory;
 import dev.tidemark.sim.check.Violations;
 import dev.tidemark.sim.fault.Emphasis;
@@ -14,6 +15,7 @@ import dev.tidemark.sim.fault.FailedRequests;
 import dev.tidemark.sim.fault.FaultKind;
 import dev.tidemark.sim.fault.FaultMix;
 import dev.tidemark.sim.fault.FaultShape;
+import dev.tidemark.sim.load.Bystander;
 import dev.tidemark.sim.load.DrawnConsumer;
 import dev.tidemark.sim.load.LevelReader;
 import dev.tidemark.sim.load.MisconfiguredBroker;
@@ -325,6 +327,7 @@ public final class Simulation {
       link = new LinkSetup(cluster, checks, violations, parameters, nodeConfigs);
     }
     drawn.createOffsetsTopic();
+    cluster.requireTopic(Bystander.TOPIC, 1, REPLICAS, Map.of());
     RunParameters.delayNewTopics(cluster);
     createMainTopic();
     RequiredService service = new RequiredService(cluster, checks, parameters);
@@ -402,6 +405,13 @@ public final class Simulation {
       link.mirror(mirrored);
       link.startFaults(plan, TOPIC, parameters.syncs());
     }
+    List<Bystander> bystanders =
+        Bystander.start(
+            cluster,
+            new ReplicaHealth(cluster, checks::image, ClusterNode::hasStrictLease),
+            coverage::addBystanderRequest);
+    bystanders.forEach(
+        one -> service.require("a bystander's write to " + one.topic(), one::writes, one.topic()));
     FaultMix faults = runFaults(load);
     if (operator != null) {
       operator.stop();
@@ -416,6 +426,7 @@ public final class Simulation {
     if (hasViolations() || !end.awaitRecovery(faults)) {
       return;
     }
+    bystanders.forEach(Bystander::stop);
     drawn.finish();
     if (transactional != null) {
       transactional.finish();

@@ -43,6 +43,7 @@ class SimulationTest {
       assertThat(batch.run(seed).violations()).as("seed %d", seed).isEmpty();
     }
     assertThat(batch.faultKinds()).containsExactly(FaultKind.values());
+    assertThat(batch.report().total().bystanderRequestsWithoutLease()).isPositive();
     assertThat(batch.report().total().features()).containsExactly(Feature.values());
     assertThat(NotDrawn.withoutReason(batch.report().total()))
         .as("draw these, or give a reason in NotDrawn")

@@ -52,6 +52,7 @@ public final class DiskFaults {
   private final Set<String> failedPaths = new HashSet<>();
   private long changes;
   private long syncs;
+  private int injections;
   private long powerOffAt = -1;
   private long failAt = -1;
   private Change failing = Change.WRITE;
@@ -135,6 +136,7 @@ public final class DiskFaults {
   public void failNext(Change kind, long after) {
     failing = kind;
     failAfter = after;
+    injections++;
   }
 
   /** Fails all operations, including reads, in directories with this path prefix; null for none. */
@@ -177,6 +179,7 @@ public final class DiskFaults {
 
   /** Sets the total file size at which the disk is full. */
   public void capacityBytes(long bytes) {
+    injections++;
     capacityBytes = bytes;
   }
 
@@ -234,5 +237,13 @@ public final class DiskFaults {
       throw new IOException(path + ": " + kind + " failed (injected)");
     }
     return false;
+  }
+
+  int injections() {
+    return injections;
+  }
+
+  boolean isLimitedOrFailing() {
+    return capacityBytes < Long.MAX_VALUE || failAfter >= 0;
   }
 }

@@ -28,6 +28,8 @@ public final class SimNode {
   private int powerLosses;
   private int thrownInIncarnation;
   private boolean frozen;
+  private boolean hasSlowSyncs;
+  private int slowdowns;
   private boolean isInProcessCode;
   private boolean showsRot;
   private @Nullable Activity activity;
@@ -143,6 +145,8 @@ public final class SimNode {
 
   /** Makes each sync take up to {@code maxMs}; 0 for no delay. */
   public void slowSyncs(int maxMs) {
+    hasSlowSyncs = maxMs > 0;
+    slowdowns++;
     SeededRandomness draws = randomness.fork("syncs at " + scheduler.nowNs());
     disk.faults()
         .syncCost(
@@ -251,6 +255,7 @@ public final class SimNode {
 
   /** Sets whether new background tasks pause, so that other events run in the middle of them. */
   public void pauseBackground(boolean pauses) {
+    slowdowns++;
     pauseDraws = pauses ? randomness.fork("pauses at " + scheduler.nowNs()) : null;
   }
 
@@ -302,5 +307,15 @@ public final class SimNode {
   /** Whether the process is between {@link #freeze} and {@link #wake}. */
   public boolean isFrozen() {
     return frozen;
+  }
+
+  /** Whether the disk is slow, limited or about to fail, or the tasks that use it are paused. */
+  public boolean hasImpairedStorage() {
+    return hasSlowSyncs || pauseDraws != null || disk.faults().isLimitedOrFailing();
+  }
+
+  /** Grows whenever such an impairment is set or lifted, so that a poller misses no brief one. */
+  public int storageImpairments() {
+    return slowdowns + disk.faults().injections();
   }
 }

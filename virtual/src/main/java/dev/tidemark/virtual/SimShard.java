@@ -110,7 +110,8 @@ public final class SimShard implements Shard, Timers, Background {
     scheduleTurn();
   }
 
-  private boolean isSuspended() {
+  /** Whether the shard is stalled or its process frozen. */
+  public boolean isSuspended() {
     return frozen || stalled;
   }
 

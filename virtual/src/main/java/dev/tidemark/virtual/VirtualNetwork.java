@@ -41,6 +41,7 @@ public final class VirtualNetwork {
 
   private final Set<String> refusing = new LinkedHashSet<>();
   private final Map<String, Long> slow = new HashMap<>();
+  private final Map<String, Integer> interferences = new HashMap<>();
   private final Map<String, Long> distances = new HashMap<>();
   private final Map<String, Map<String, String>> linkNames = new HashMap<>();
   private final Set<String> stepped = new LinkedHashSet<>();
@@ -359,6 +360,7 @@ public final class VirtualNetwork {
 
   /** Sets an extra delay from one host to another; 0 removes it. */
   public void slow(String from, String to, long ms) {
+    interferences.merge(link(from, to), 1, Integer::sum);
     if (ms == 0) {
       slow.remove(link(from, to));
     } else {
@@ -396,7 +398,19 @@ public final class VirtualNetwork {
         });
   }
 
+  /** Whether the link from one host to another is cut or slowed. */
+  public boolean isImpaired(String from, String to) {
+    return cuts.contains(link(from, to)) || slow.containsKey(link(from, to));
+  }
+
+  /** How often the open connections between two hosts were reset, muted or delayed. */
+  public int interferences(String one, String other) {
+    return interferences.getOrDefault(link(one, other), 0)
+        + interferences.getOrDefault(link(other, one), 0);
+  }
+
   private void forEachBetween(String one, String other, Consumer<VirtualConnection> action) {
+    interferences.merge(link(one, other), 1, Integer::sum);
     for (VirtualConnection end : List.copyOf(connections)) {
       if ((end.host().equals(one) && end.peerHost().equals(other))
           || (end.host().equals(other) && end.peerHost().equals(one))) {

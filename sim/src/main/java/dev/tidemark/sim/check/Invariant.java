@@ -147,7 +147,9 @@ public enum Invariant {
   /** A forced promotion loses nothing older than the lag, and the old source lists what it lost. */
   LOSS_ACCOUNTED,
   /** A promoted log has no open transaction and no producer of its source. */
-  CLEAN_PRODUCERS;
+  CLEAN_PRODUCERS,
+  /** A partition or group whose own replicas stay healthy and connected serves within a second. */
+  BYSTANDER_SERVED;
 
   /** The name used in reports: lower case, with dashes. */
   public String word() {

@@ -1,6 +1,5 @@
 package dev.tidemark.sim.load;
 
-import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.freshness.ContractRead;
 import dev.tidemark.freshness.RecordResult;
 import dev.tidemark.protocol.PeerConnection;
@@ -268,7 +267,7 @@ final class ClusterClient {
   }
 
   private boolean isStrict(int nodeId) {
-    return cluster.node(nodeId).config(SupportedConfigs.TIDEMARK_LEADER_LEASE).equals("strict");
+    return cluster.node(nodeId).hasStrictLease();
   }
 
   /**

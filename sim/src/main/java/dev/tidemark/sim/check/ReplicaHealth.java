@@ -1,0 +1,128 @@
+package dev.tidemark.sim.check;
+
+import dev.tidemark.node.NodeInsight;
+import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.replica.PartitionReplica;
+import dev.tidemark.sim.ClusterNode;
+import dev.tidemark.sim.SimulatedCluster;
+import dev.tidemark.virtual.SimShard;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.metadata.PartitionRegistration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a fault or a change concerns a partition's own replicas. Controllers, control
+ * shards, other brokers and other partitions do not count. Poll it.
+ */
+public final class ReplicaHealth {
+  /** A background task that began on a slow disk can take several of its syncs longer. */
+  private static final long STORAGE_AFTERMATH_MS = 2_000;
+
+  /** Two equal values mean that nothing has restarted, moved or reset the replicas in between. */
+  public record Condition(
+      int leader, int partitionEpoch, List<PartitionReplica> roles, int interferences) {}
+
+  private final SimulatedCluster cluster;
+  private final Supplier<MetadataImage> committed;
+  private final Predicate<ClusterNode> needsLease;
+  private final Map<Integer, Integer> seenImpairments = new HashMap<>();
+  private final Map<Integer, Long> impairedUntilMs = new HashMap<>();
+
+  /** {@code needsLease} names the brokers that may stop serving with their lease. */
+  public ReplicaHealth(
+      SimulatedCluster cluster,
+      Supplier<MetadataImage> committed,
+      Predicate<ClusterNode> needsLease) {
+    this.cluster = cluster;
+    this.committed = committed;
+    this.needsLease = needsLease;
+  }
+
+  /**
+   * The condition of partition 0 of a topic without unclean elections; null unless it is healthy.
+   */
+  public @Nullable Condition of(String topic) {
+    for (ClusterNode node : cluster.brokers()) {
+      int count = node.machine().storageImpairments();
+      if (node.machine().hasImpairedStorage()
+          || count != seenImpairments.getOrDefault(node.id(), 0)) {
+        seenImpairments.put(node.id(), count);
+        impairedUntilMs.put(node.id(), cluster.violations.nowMs() + STORAGE_AFTERMATH_MS);
+      }
+    }
+    PartitionRegistration state = stateOf(topic);
+    if (state == null
+        || !state.hasLeader()
+        || !(healthyRole(state.leader, topic) instanceof PartitionLeader leader)
+        || leader.partitionEpoch() != state.partitionEpoch
+        || leader.isUnderMinIsr()
+        || (!holdsLease(state.leader)
+            && (state.isr.length == 1 || needsLease.test(cluster.node(state.leader))))) {
+      return null;
+    }
+    Set<Integer> members = new TreeSet<>(leader.inSyncReplicas());
+    members.addAll(leader.proposedInSyncReplicas());
+    return conditionOf(topic, state, members);
+  }
+
+  private @Nullable Condition conditionOf(
+      String topic, PartitionRegistration state, Set<Integer> members) {
+    List<PartitionReplica> roles = new ArrayList<>();
+    String leader = cluster.node(state.leader).host();
+    int interferences = 0;
+    for (int id : members) {
+      PartitionReplica role = healthyRole(id, topic);
+      String host = cluster.node(id).host();
+      if (role == null
+          || role.leaderEpoch() != state.leaderEpoch
+          || cluster.network.isImpaired(leader, host)
+          || cluster.network.isImpaired(host, leader)) {
+        return null;
+      }
+      roles.add(role);
+      interferences += cluster.network.interferences(leader, host);
+    }
+    return new Condition(state.leader, state.partitionEpoch, roles, interferences);
+  }
+
+  private @Nullable PartitionReplica healthyRole(int nodeId, String topic) {
+    ClusterNode node = cluster.node(nodeId);
+    NodeInsight process = node.insight();
+    if (process == null
+        || !node.isReady()
+        || node.isShuttingDown()
+        || node.machine().hasThrown()
+        || node.wasDamaged(topic + "-0")
+        || node.dataShards().stream().anyMatch(SimShard::isSuspended)
+        || cluster.violations.nowMs() < impairedUntilMs.getOrDefault(nodeId, 0L)) {
+      return null;
+    }
+    PartitionReplica role = process.replica(topic, 0);
+    return role == null || role.isStopped() ? null : role;
+  }
+
+  private @Nullable PartitionRegistration stateOf(String topic) {
+    TopicImage known = committed.get().topics().getTopic(topic);
+    return known == null ? null : known.partitions().get(0);
+  }
+
+  /** The leader of partition 0, healthy or not; negative if there is none. */
+  public int leaderOf(String topic) {
+    PartitionRegistration state = stateOf(topic);
+    return state == null ? -1 : state.leader;
+  }
+
+  public boolean holdsLease(int nodeId) {
+    NodeInsight process = cluster.node(nodeId).insight();
+    return process != null && process.mayServe();
+  }
+}
