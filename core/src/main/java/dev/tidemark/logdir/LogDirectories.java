@@ -229,7 +229,7 @@ public final class LogDirectories {
       for (String name : dir.list()) {
         if (name.matches(".+-\\d+") && !name.equals(log) && dir.isDirectory(name)) {
           throw new LogDirRejectedException(
-              "%s/%s is missing or empty, though %s contains %s. The topics are unknown without the metadata log; restore all log directories of every node from a backup, or start with empty directories. For one controller of several, %s instead."
+              "%s/%s is missing or empty, though %s contains %s. The topics are unknown without the metadata log. For one controller of several, %s. Otherwise restore all log directories of every node from a backup, which loses the records written since, or start with empty directories."
                   .formatted(dirs.get(0).path(), log, dir.path(), name, RefetchMarker.SEE_RUNBOOK));
         }
       }

@@ -20,7 +20,8 @@ record DamageAdvice(int nodeId, Role role, String path) {
    * Metadata must never be older than the partitions. It would issue their producer ids again, and
    * leader and coordinator epochs below those that they hold.
    */
-  private static final String RESTORE = "Restore all log directories of every node from a backup.";
+  private static final String RESTORE =
+      "Restore all log directories of every node from a backup. That loses the records written since.";
 
   CorruptLogException damaged(String problem) {
     return new CorruptLogException(message("is damaged: " + problem, remedy()));
