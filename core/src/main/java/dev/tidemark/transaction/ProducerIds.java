@@ -46,7 +46,8 @@ public final class ProducerIds {
       id = block.claimNextId();
     }
     if (id.isPresent()) {
-      if (id.get() == block.firstProducerId() + block.size() / 2) {
+      if (spare.equals(ProducerIdsBlock.EMPTY)
+          && id.get() >= block.firstProducerId() + block.size() / 2) {
         requestBlock();
       }
       reply.succeed(id.get());
