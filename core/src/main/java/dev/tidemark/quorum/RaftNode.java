@@ -73,6 +73,7 @@ final class RaftNode {
   private final Metrics metrics;
   private final QuorumTime time;
   private final ElectionPause pause;
+  private final TimeoutFloor floor;
   private final CommittedVoters voters;
   private final QuorumNodeConfig config;
   private final StandaloneVoterGuard standalone;
@@ -120,7 +121,7 @@ final class RaftNode {
     this.listenerName = ListenerName.normalised(config.listenerName());
     this.voters = new CommittedVoters(listenerName, config.staticVoters());
     this.config = config;
-    TimeoutFloor floor = new TimeoutFloor(config.timeouts());
+    this.floor = new TimeoutFloor(config.timeouts());
     log.syncTimer.reportTo(floor::onSync);
     this.channel = new RaftChannel(dialer, shard, floor, outbox, this::leaderAndEpoch, config);
     this.pause = new ElectionPause(floor, shard.clock(), shard.randomness().fork("election-pause"));
@@ -275,6 +276,10 @@ final class RaftNode {
       }
       LeaderAndEpoch current = client.leaderAndEpoch();
       pause.update(current.epoch(), current.leaderId().isPresent());
+      if (current.isLeader(config.nodeId())) {
+        floor.onLeading(
+            client.logEndOffset(), client.highWatermark().orElse(-1), time.milliseconds());
+      }
       return true;
     } catch (RuntimeException e) {
       if (log.readFailure() != null) {

@@ -22,6 +22,9 @@ final class TimeoutFloor {
 
   private final long electionTimeoutMs;
   private long syncMs;
+  private long lastSyncMs;
+  private long timedOffset = -1;
+  private long timedSinceMs;
   private long forResponsesMs;
 
   TimeoutFloor(QuorumTimeouts timeouts) {
@@ -34,7 +37,21 @@ final class TimeoutFloor {
 
   /** Records the duration of a local sync. A slow one is forgotten after a few fast ones. */
   void onSync(long durationMs) {
-    syncMs = Math.max(syncMs / 2, Math.min(durationMs, MAX_SYNC_MS));
+    long repeatedMs = Math.min(lastSyncMs, durationMs); // a single stall is no slow disk
+    lastSyncMs = durationMs;
+    syncMs = Math.max(syncMs / 2, Math.min(repeatedMs, MAX_SYNC_MS));
+  }
+
+  /** Call after each poll of a leader. It sends no Fetch, so its commits lower the floor. */
+  void onLeading(long logEndOffset, long highWatermark, long nowMs) {
+    if (timedOffset >= 0 && highWatermark >= timedOffset) {
+      lowerFor(nowMs - timedSinceMs);
+      timedOffset = -1;
+    }
+    if (timedOffset < 0 && highWatermark < logEndOffset) {
+      timedOffset = logEndOffset;
+      timedSinceMs = nowMs;
+    }
   }
 
   /**
