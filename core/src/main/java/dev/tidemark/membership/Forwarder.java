@@ -72,6 +72,32 @@ public final class Forwarder {
     new Forwarding(header, request, caller, local, reply).attempt();
   }
 
+  /**
+   * Delays the outcomes that lead to a retry. The connection stays taken meanwhile, so that the
+   * rate of attempts does not grow with the number of waiting requests.
+   */
+  private final class Backoff implements PeerConnection.ResponseHandler {
+    private final PeerConnection.ResponseHandler callback;
+
+    Backoff(PeerConnection.ResponseHandler callback) {
+      this.callback = callback;
+    }
+
+    @Override
+    public void onResponse(ApiMessage response) {
+      if (((EnvelopeResponseData) response).errorCode() == Errors.NOT_CONTROLLER.code()) {
+        onFailed(PeerConnection.Failure.UNREACHABLE);
+      } else {
+        callback.onResponse(response);
+      }
+    }
+
+    @Override
+    public void onFailed(PeerConnection.Failure failure) {
+      var unused = data.timers().schedule(RETRY_MS, () -> callback.onFailed(failure));
+    }
+  }
+
   /** One request, until it has a response or times out. */
   private final class Forwarding implements ForwardingChannels.Call {
     private final RequestHeader header;
@@ -106,7 +132,10 @@ public final class Forwarder {
         return false;
       }
       channel.send(
-          ApiKeys.ENVELOPE, envelope(), Math.max(1, endMs - clock.monotonicMs()), callback);
+          ApiKeys.ENVELOPE,
+          envelope(),
+          Math.max(1, endMs - clock.monotonicMs()),
+          new Backoff(callback));
       return true;
     }
 
@@ -145,13 +174,9 @@ public final class Forwarder {
       return envelope;
     }
 
-    private void retry() {
-      var unused = data.timers().schedule(RETRY_MS, this::attempt);
-    }
-
     @Override
     public void onFailed(PeerConnection.Failure failure) {
-      retry();
+      attempt();
     }
 
     @Override
@@ -159,9 +184,7 @@ public final class Forwarder {
       EnvelopeResponseData envelope = (EnvelopeResponseData) response;
       Errors error = Errors.forCode(envelope.errorCode());
       ByteBuffer inner = envelope.responseData();
-      if (error == Errors.NOT_CONTROLLER) {
-        retry();
-      } else if (error != Errors.NONE || inner == null) {
+      if (error != Errors.NONE || inner == null) {
         reply.fail(
             error == Errors.NONE ? Errors.UNKNOWN_SERVER_ERROR.exception() : error.exception());
       } else {

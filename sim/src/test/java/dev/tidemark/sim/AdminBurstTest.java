@@ -9,6 +9,7 @@ import dev.tidemark.sim.SimulatedCluster.Sent;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.config.ConfigResource;
@@ -47,6 +48,21 @@ class AdminBurstTest {
     List<Sent> burst = burst(watched, 1, REQUESTS, AdminBurstTest::groupChange);
 
     assertThat(msUntilDone(watched, burst)).isLessThan(4_000);
+    assertThat(errors(burst)).containsOnly(Errors.NONE);
+  }
+
+  @Test
+  void waitingRequestsDoNotMultiplyTheRetries() throws IOException {
+    WatchedCluster watched = new WatchedCluster(1, true);
+    AtomicInteger attempts = new AtomicInteger();
+    watched.cluster.network.closeInsteadOfSending(
+        frame -> frame.isRequest(ApiKeys.ENVELOPE) && attempts.incrementAndGet() < 300);
+    List<Sent> burst = burst(watched, 1, 100, AdminBurstTest::groupChange);
+
+    watched.runForMs(1_000);
+    assertThat(attempts.get()).isBetween(20, 200);
+
+    var unused = msUntilDone(watched, burst);
     assertThat(errors(burst)).containsOnly(Errors.NONE);
   }
 
