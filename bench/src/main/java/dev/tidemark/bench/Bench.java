@@ -72,6 +72,9 @@ public final class Bench implements Callable<Integer> {
           workload.runsOnKafka() ? "also on Kafka" : "Tidemark only",
           workload.method());
     }
+    Catalog.SETS.forEach(
+        (name, members) ->
+            System.out.printf("%s (a set)%n    %s%n", name, String.join(", ", members)));
   }
 
   @Command(name = "report", description = "Prints a saved JSON report as Markdown.")

@@ -110,7 +110,7 @@ final class RunOptions {
   boolean help;
 
   void validate() {
-    for (String name : names) {
+    for (String name : expandedNames()) {
       require(
           Catalog.ALL.stream().anyMatch(workload -> workload.name().equals(name)),
           "Unknown workload '" + name + "'; 'bench/run list' shows the names");
@@ -133,8 +133,14 @@ final class RunOptions {
     }
   }
 
+  private List<String> expandedNames() {
+    return names.stream()
+        .flatMap(name -> Catalog.SETS.getOrDefault(name, List.of(name)).stream())
+        .toList();
+  }
+
   List<Workload> workloads() {
-    Collection<String> chosen = names.isEmpty() ? Catalog.DEFAULT : names;
+    Collection<String> chosen = names.isEmpty() ? Catalog.DEFAULT : expandedNames();
     return Catalog.ALL.stream().filter(one -> all || chosen.contains(one.name())).toList();
   }
 

@@ -16,6 +16,20 @@ class RunnerTest {
   }
 
   @Test
+  void availabilityRunsItsWorkloadsOnThreeClusters() {
+    RunOptions options = new RunOptions();
+    options.names.add("availability");
+    options.validate();
+
+    assertThat(Runner.groups(options.workloads()))
+        .map(group -> group.stream().map(Workload::name).toList())
+        .containsExactly(
+            List.of("admin-burst", "freeze", "failover"),
+            List.of("no-quorum", "controller-kill"),
+            List.of("slow-metadata"));
+  }
+
+  @Test
   void neighborsWithEqualSpecsShareACluster() {
     assertThat(Runner.groups(new RunOptions().workloads()))
         .map(group -> group.stream().map(Workload::name).toList())

@@ -70,7 +70,7 @@ public record Batch(MemoryRecords records, int count) {
     return Wire.frame(request(List.of(new TopicPartition(topic, partition))), PRODUCE_VERSION);
   }
 
-  private ProduceRequestData request(Collection<TopicPartition> partitions) {
+  ProduceRequestData request(Collection<TopicPartition> partitions) {
     Map<String, TopicProduceData> topics = new HashMap<>();
     for (TopicPartition partition : partitions) {
       topics

@@ -70,9 +70,13 @@ public final class Wire implements AutoCloseable {
 
   ApiMessage exchange(ApiMessage request, int version) throws IOException {
     send(frame(request, version));
+    return responseTo(request, version).data();
+  }
+
+  AbstractResponse responseTo(ApiMessage request, int version) throws IOException {
     int start = receive().position();
     ByteBuffer response = received.slice(start, nextFrame - start);
-    return AbstractResponse.parseResponse(response, header(request, version)).data();
+    return AbstractResponse.parseResponse(response, header(request, version));
   }
 
   void send(ByteBuffer frame) throws IOException {

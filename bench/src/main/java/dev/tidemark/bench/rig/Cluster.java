@@ -4,6 +4,7 @@ import dev.tidemark.bench.load.Endpoint;
 import dev.tidemark.bench.load.JavaClients;
 import dev.tidemark.bench.load.Tasks;
 import dev.tidemark.bench.load.Topic;
+import dev.tidemark.bench.load.Wire;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -28,14 +29,22 @@ import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.jspecify.annotations.Nullable;
 
-/** Nodes of one product, numbered from 1. Closing kills them and deletes their data. */
+/**
+ * Nodes of one product, numbered from 1 with the brokers first. Closing kills them and deletes
+ * their data.
+ */
 public final class Cluster implements AutoCloseable {
   private final Rig rig;
   private final Product product;
   private final Path directory;
   private final List<Node> nodes = new ArrayList<>();
+  private final List<Node> brokers;
+  private final List<Node> voters;
+  private final Set<Integer> terminated = ConcurrentHashMap.newKeySet();
   private final Map<Integer, Process> running = new ConcurrentHashMap<>();
   private final Map<String, Object> clientConfig = new HashMap<>();
   private final Set<String> warmedLoads = new HashSet<>();
@@ -47,9 +56,11 @@ public final class Cluster implements AutoCloseable {
     this.rig = rig;
     this.product = product;
     this.directory = rig.newDirectory(product.getClass().getSimpleName());
-    for (int id = 1; id <= spec.nodes(); id++) {
+    for (int id = 1; id <= spec.nodes() + spec.controllers(); id++) {
       nodes.add(Node.allocate(id, rig));
     }
+    brokers = nodes.subList(0, spec.nodes());
+    voters = spec.controllers() == 0 ? nodes : nodes.subList(spec.nodes(), nodes.size());
     clientConfig.put("bootstrap.servers", bootstrapServers());
     Map<String, String> shared = new HashMap<>(product.config(spec));
     shared.put("log.segment.delete.delay.ms", "500"); // frees a round's data before the next
@@ -70,21 +81,27 @@ public final class Cluster implements AutoCloseable {
       throws Exception {
     boolean hasQuorum = nodes.size() > 1 || product.alwaysHasQuorum();
     String clusterId = Uuid.randomUuid().toString();
-    String voters =
+    String initialVoters =
         join(
+            voters,
             node ->
                 node.id() + "@" + Node.address(node.controllerPort()) + ":" + Uuid.randomUuid());
     List<Callable<String>> commands = new ArrayList<>();
     for (Node node : nodes) {
       Map<String, String> config =
-          new TreeMap<>(node.listenerConfig(listeners, hasQuorum ? nodes : List.of()));
+          new TreeMap<>(
+              node.listenerConfig(
+                  listeners, hasQuorum ? voters : List.of(), brokers.contains(node)));
       config.put("node.id", String.valueOf(node.id()));
       config.put("log.dirs", logDirectory(node.id()).toString());
       config.putAll(shared);
       Files.write(configFile(node.id()), config.entrySet().stream().map(Object::toString).toList());
       List<String> command = new ArrayList<>(product.format(configFile(node.id())));
       if (hasQuorum) {
-        command.addAll(List.of("--cluster-id", clusterId, "--initial-controllers", voters));
+        command.addAll(List.of("--cluster-id", clusterId));
+      }
+      if (hasQuorum && voters.contains(node)) {
+        command.addAll(List.of("--initial-controllers", initialVoters));
       }
       commands.add(() -> rig.run(command));
     }
@@ -95,10 +112,10 @@ public final class Cluster implements AutoCloseable {
   }
 
   String bootstrapServers() {
-    return join(node -> Node.address(node.clientPort()));
+    return join(brokers, node -> Node.address(node.clientPort()));
   }
 
-  private String join(Function<Node, String> part) {
+  private static String join(List<Node> nodes, Function<Node, String> part) {
     return nodes.stream().map(part).collect(Collectors.joining(","));
   }
 
@@ -116,10 +133,15 @@ public final class Cluster implements AutoCloseable {
 
   /** Starts all nodes, and waits until each lists all brokers. */
   public void start() throws Exception {
+    start(List.of());
+  }
+
+  /** The same through a {@linkplain #launch(int, List) wrapper}. */
+  public void start(List<String> wrapper) throws Exception {
     for (Node node : nodes) {
-      launch(node.id());
+      launch(node.id(), wrapper);
     }
-    for (Node node : nodes) {
+    for (Node node : brokers) {
       await("all brokers", () -> topics().metadata(node.id(), Set.of()).brokers().size() == size());
     }
   }
@@ -153,6 +175,13 @@ public final class Cluster implements AutoCloseable {
   public void kill(int id) {
     Rig.kill(process(id));
     running.remove(id);
+    terminated.remove(id);
+  }
+
+  /** Sends SIGTERM, without waiting. Call {@link #kill} before the node is launched again. */
+  public void terminate(int id) {
+    terminated.add(id);
+    process(id).destroy();
   }
 
   public void freeze(int id) throws IOException, InterruptedException {
@@ -192,14 +221,15 @@ public final class Cluster implements AutoCloseable {
 
   private void requireAlive() throws IOException {
     for (var node : running.entrySet()) {
-      if (!node.getValue().isAlive()) {
+      if (!node.getValue().isAlive() && !terminated.contains(node.getKey())) {
         throw new IOException("Node " + node.getKey() + " exited; see " + log(node.getKey()));
       }
     }
   }
 
+  /** Returns the number of brokers. */
   public int size() {
-    return nodes.size();
+    return brokers.size();
   }
 
   public Node node(int id) {
@@ -231,6 +261,20 @@ public final class Cluster implements AutoCloseable {
     return admin().describeMetadataQuorum().quorumInfo().get().leaderId();
   }
 
+  public Quorum quorum() {
+    return new Quorum(this, voters);
+  }
+
+  /** Returns a group's coordinator, according to broker {@code via}. */
+  public Endpoint coordinator(String group, int via) throws Exception {
+    var request = new FindCoordinatorRequestData().setKey(group);
+    var found = Wire.call(endpoint(via), request, 3, FindCoordinatorResponseData.class);
+    if (found.errorCode() != 0) {
+      throw new IOException("no coordinator");
+    }
+    return endpoint(found.nodeId());
+  }
+
   public Topics topics() {
     return new Topics(this);
   }
@@ -248,7 +292,11 @@ public final class Cluster implements AutoCloseable {
 
   public Usage usage() throws IOException {
     requireAlive();
-    return Usage.of(running.values().stream().map(Process::pid).toList());
+    return Usage.of(
+        running.keySet().stream()
+            .filter(id -> !terminated.contains(id))
+            .map(id -> process(id).pid())
+            .toList());
   }
 
   /** Returns true for the first call with this name since a node was last started. */

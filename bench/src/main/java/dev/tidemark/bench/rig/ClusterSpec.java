@@ -3,10 +3,18 @@ package dev.tidemark.bench.rig;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The shape of a cluster. Every node is a broker and a controller, and gets {@code config}. */
-public record ClusterSpec(int nodes, Listeners listeners, Map<String, String> config) {
-  public static final ClusterSpec ONE_NODE = new ClusterSpec(1, Listeners.PLAIN, Map.of());
-  public static final ClusterSpec THREE_NODES = new ClusterSpec(3, Listeners.PLAIN, Map.of());
+/**
+ * The shape of a cluster. Every node gets {@code config}.
+ *
+ * @param nodes the number of brokers
+ * @param controllers the number of dedicated controllers; with 0, every broker is a controller
+ */
+public record ClusterSpec(
+    int nodes, int controllers, Listeners listeners, Map<String, String> config) {
+  public static final ClusterSpec ONE_NODE = new ClusterSpec(1, 0, Listeners.PLAIN, Map.of());
+  public static final ClusterSpec THREE_NODES = new ClusterSpec(3, 0, Listeners.PLAIN, Map.of());
+  public static final ClusterSpec DEDICATED_CONTROLLERS =
+      new ClusterSpec(3, 3, Listeners.HTTP, Map.of());
 
   /** How clients and other nodes reach a node. */
   public enum Listeners {
@@ -20,12 +28,12 @@ public record ClusterSpec(int nodes, Listeners listeners, Map<String, String> co
   }
 
   public ClusterSpec with(Listeners other) {
-    return new ClusterSpec(nodes, other, config);
+    return new ClusterSpec(nodes, controllers, other, config);
   }
 
   public ClusterSpec with(Map<String, String> overrides) {
     Map<String, String> merged = new HashMap<>(config);
     merged.putAll(overrides);
-    return new ClusterSpec(nodes, listeners, merged);
+    return new ClusterSpec(nodes, controllers, listeners, merged);
   }
 }

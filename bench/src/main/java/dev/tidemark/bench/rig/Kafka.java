@@ -1,13 +1,11 @@
 package dev.tidemark.bench.rig;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.internals.AppInfoParser;
 
@@ -42,7 +40,7 @@ public record Kafka(String classPath, Path logConfig) implements Product {
           "mvn",
           "-q",
           "-B",
-          "--file=" + extract("kafka-pom.xml", work),
+          "--file=" + Rig.extract("kafka-pom.xml", work),
           "dependency:copy-dependencies",
           "-Dkafka.artifact=" + artifact,
           "-Dkafka.version=" + version,
@@ -53,18 +51,11 @@ public record Kafka(String classPath, Path logConfig) implements Product {
   }
 
   static Path extractLogConfig(Rig rig) throws IOException {
-    return extract("kafka-log4j2.properties", rig.newDirectory("log4j"));
+    return Rig.extract("kafka-log4j2.properties", rig.newDirectory("log4j"));
   }
 
   static List<String> logFlags(Path logConfig, Path log) {
     return List.of("-Dbench.log=" + log, "-Dlog4j2.configurationFile=" + logConfig);
-  }
-
-  private static Path extract(String resource, Path directory) throws IOException {
-    try (InputStream in = Objects.requireNonNull(Kafka.class.getResourceAsStream(resource))) {
-      Files.copy(in, directory.resolve(resource));
-    }
-    return directory.resolve(resource);
   }
 
   @Override

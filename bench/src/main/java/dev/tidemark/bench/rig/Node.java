@@ -19,15 +19,22 @@ public record Node(
   }
 
   /** Returns the listener configs; {@code voters} is empty for a node without a quorum. */
-  Map<String, String> listenerConfig(ClusterSpec.Listeners kind, List<Node> voters) {
+  Map<String, String> listenerConfig(
+      ClusterSpec.Listeners kind, List<Node> voters, boolean isBroker) {
     Map<String, String> config = new HashMap<>();
     String clients = "PLAINTEXT://" + address(clientPort);
     config.put("listeners", clients);
     if (!voters.isEmpty()) {
-      config.put("process.roles", "broker,controller");
-      config.put("listeners", clients + ",CONTROLLER://" + address(controllerPort));
+      config.put("process.roles", "broker");
+      if (voters.contains(this)) {
+        String controller = "CONTROLLER://" + address(controllerPort);
+        config.put("process.roles", isBroker ? "broker,controller" : "controller");
+        config.put("listeners", isBroker ? clients + "," + controller : controller);
+      }
       config.put("controller.listener.names", "CONTROLLER");
-      config.put("inter.broker.listener.name", "PLAINTEXT");
+      if (isBroker) {
+        config.put("inter.broker.listener.name", "PLAINTEXT");
+      }
       config.put("listener.security.protocol.map", "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT");
       config.put(
           "controller.quorum.bootstrap.servers",

@@ -3,12 +3,14 @@ package dev.tidemark.bench.rig;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.utils.Utils;
@@ -135,6 +137,14 @@ public final class Rig implements AutoCloseable {
       descendants.forEach(ProcessHandle::destroyForcibly);
       process.onExit().join();
     }
+  }
+
+  /** Copies a resource of this package into a directory. */
+  static Path extract(String resource, Path directory) throws IOException {
+    try (InputStream in = Objects.requireNonNull(Rig.class.getResourceAsStream(resource))) {
+      Files.copy(in, directory.resolve(resource));
+    }
+    return directory.resolve(resource);
   }
 
   /** Deletes a directory tree, if it exists. */

@@ -131,6 +131,21 @@ public record Topics(Cluster cluster) {
     return groups;
   }
 
+  /** Returns a partition's leader, and throws if it has none. */
+  public Endpoint leader(TopicPartition partition, int via) throws Exception {
+    MetadataResponsePartition state = states(Set.of(partition), via).get(partition);
+    if (state == null || state.leaderId() < 0) {
+      throw new IOException("no leader");
+    }
+    return cluster.endpoint(state.leaderId());
+  }
+
+  public Map<TopicPartition, Integer> leaderEpochs(Topic topic, int via) throws Exception {
+    Map<TopicPartition, Integer> epochs = new HashMap<>();
+    states(topic.partitions(), via).forEach((key, state) -> epochs.put(key, state.leaderEpoch()));
+    return epochs;
+  }
+
   /** Waits until the ISR of every partition has {@code size} members. */
   public void awaitIsr(Set<TopicPartition> partitions, int via, int size) throws Exception {
     cluster.await(

@@ -2,6 +2,7 @@ package dev.tidemark.bench.workload;
 
 import dev.tidemark.bench.rig.ClusterSpec;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -24,8 +25,12 @@ public final class Catalog {
           new SyncedWrites(),
           new Transactions(),
           new ShareQueue(),
+          new AdminBurst(),
           new Freeze(),
           new Failover(),
+          new NoQuorum(),
+          new ControllerKill(),
+          new SlowMetadata(),
           new Startup("startup-single", ONE),
           new Throughput("throughput-single", ONE, WriteLoad.UNBATCHED, WriteLoad.BATCHED),
           new Throughput("batches-single", ONE, WriteLoad.SMALL, WriteLoad.LZ4, WriteLoad.GZIP),
@@ -70,6 +75,18 @@ public final class Catalog {
           "read-levels",
           "scrape",
           "partitions");
+
+  /** Names that stand for several workloads. */
+  public static final Map<String, List<String>> SETS =
+      Map.of(
+          "availability",
+          List.of(
+              "admin-burst",
+              "freeze",
+              "failover",
+              "no-quorum",
+              "controller-kill",
+              "slow-metadata"));
 
   private Catalog() {}
 }

@@ -20,7 +20,8 @@ final class Failover extends Workload {
         """
         Three nodes with their default timeouts. A Java producer writes 200 records a second to one
         partition, whose leader gets `kill -9`. The pause is the longest time between two
-        acknowledgments. Every acknowledged record is read back, once and in order.
+        acknowledgments. Every acknowledged record is read back, once and in order. The producer
+        retries, and a write that still fails ends the workload.
         """);
   }
 

@@ -70,20 +70,42 @@ final class ReadLevels extends Workload {
 
   private static void overHttp(Trial trial, Topic topic, String title, int node, String confirm)
       throws Exception {
-    List<HttpConnection> readers = new ArrayList<>();
-    try {
-      for (int i = 0; i < READERS; i++) {
-        readers.add(new HttpConnection(trial.cluster().node(node).httpPort()));
-      }
+    try (Readers readers = new Readers(trial.cluster().node(node).httpPort())) {
       String target = path(topic) + "consistency=";
       compare(
           trial,
           title,
           index -> get(readers.get(index), target + "linearizable" + confirm),
           index -> get(readers.get(index), target + "eventual"));
-    } finally {
-      for (HttpConnection reader : readers) {
-        reader.close();
+    }
+  }
+
+  /** Returns how many {@code linearizable} reads a second an HTTP listener serves. */
+  static double linearizableRate(int port, Topic topic, double seconds) throws Exception {
+    String target = path(topic) + "consistency=linearizable";
+    try (Readers readers = new Readers(port)) {
+      return rate(index -> readers.get(index).call("GET", target, "").isPresent(), seconds);
+    }
+  }
+
+  /** A connection for each reader. */
+  private static final class Readers implements AutoCloseable {
+    private final List<HttpConnection> connections = new ArrayList<>();
+
+    Readers(int port) throws IOException {
+      for (int i = 0; i < READERS; i++) {
+        connections.add(new HttpConnection(port));
+      }
+    }
+
+    HttpConnection get(int index) {
+      return connections.get(index);
+    }
+
+    @Override
+    public void close() throws IOException {
+      for (HttpConnection connection : connections) {
+        connection.close();
       }
     }
   }

@@ -1,0 +1,83 @@
+package dev.tidemark.bench.workload;
+
+import dev.tidemark.bench.load.Call;
+import dev.tidemark.bench.load.Topic;
+import dev.tidemark.bench.rig.Cluster;
+import dev.tidemark.bench.rig.ClusterSpec;
+import dev.tidemark.bench.rig.SlowSyncs;
+import java.io.IOException;
+import java.util.List;
+
+/** Whether controllers on slow disks elect a leader, and whether writes notice. */
+final class SlowMetadata extends Workload {
+  private static final List<Integer> DELAYS_MS = List.of(100, 800);
+  private static final int ELECTION_LIMIT_SECONDS = 45;
+
+  SlowMetadata() {
+    super(
+        "slow-metadata",
+        Subject.ANY_BROKER,
+        null,
+        """
+        Three new nodes, in which a preloaded library delays each sync of the metadata directory.
+        After 6 s of that, the active controller gets SIGTERM. The time runs from the signal until
+        another controller has committed in its own epoch, and the clients are watched for 6 s more.
+        """
+            + Bystanders.METHOD);
+  }
+
+  @Override
+  void run(Trial trial) throws Exception {
+    SlowSyncs syncs = SlowSyncs.build(trial.rig);
+    Cluster cluster = trial.newCluster(ClusterSpec.THREE_NODES);
+    cluster.start(syncs.wrapper());
+    for (int delayMs : DELAYS_MS) {
+      int victim = cluster.quorum().awaitAllVoters();
+      String title = "Syncs of " + delayMs + " ms";
+      try (Bystanders clients = new Bystanders(trial, cluster, cluster.next(victim), 2)) {
+        trial.observe(cluster, 3);
+        clients.watch(
+            title,
+            () -> {
+              syncs.setDelayMs(delayMs);
+              requireDelay(clients.topic(), delayMs);
+              trial.observe(cluster, 6);
+              replaceController(trial, cluster, victim, title);
+              return trial.observe(cluster, 6);
+            });
+        syncs.setDelayMs(0);
+        cluster.kill(victim);
+        if (delayMs != DELAYS_MS.get(DELAYS_MS.size() - 1)) {
+          cluster.launch(victim, syncs.wrapper());
+          cluster.topics().awaitIsr(clients.topic().partitions(), victim, cluster.size());
+        }
+      }
+    }
+  }
+
+  private static void requireDelay(Topic topic, int delayMs) throws IOException {
+    Call.Burst change = Call.burst(topic.leaders().get(0), List.of(Call.alterRetention(topic, 0)));
+    if (change.errors().isEmpty() && change.seconds() * 1000 < delayMs) {
+      throw new IOException("A config change took less than one sync, so LD_PRELOAD has no effect");
+    }
+  }
+
+  private static void replaceController(Trial trial, Cluster cluster, int victim, String title)
+      throws Exception {
+    if (cluster.quorum().hasLeaderBut(victim)) {
+      trial.note(title + ": the slow syncs had **already replaced** the controller.");
+    }
+    cluster.terminate(victim);
+    long startNs = System.nanoTime();
+    cluster.await(
+        "an active controller",
+        () ->
+            Trial.secondsSince(startNs) > ELECTION_LIMIT_SECONDS
+                || cluster.quorum().hasLeaderBut(victim));
+    double seconds = Trial.secondsSince(startNs);
+    trial.record(title + ", until the next controller, s", seconds);
+    if (seconds > ELECTION_LIMIT_SECONDS) {
+      trial.note(title + ": there was still **no controller** when the wait ended.");
+    }
+  }
+}
