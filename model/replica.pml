@@ -140,7 +140,7 @@ inline receiveIsr(l) {
   leaderIsCurrent = true
 }
 
-/* ---- Fresh reads and rounds (LeaderGate) ---- */
+/* ---- Fresh reads and rounds (LeaseOrRounds, ReplicaRounds, IsrState.couldCommit) ---- */
 
 /* A read that arrives at any other leader cannot be stale, so it needs no states. */
 #define isBehind(l)   (isDeposed(l) || !within(committed, led[l].hw))

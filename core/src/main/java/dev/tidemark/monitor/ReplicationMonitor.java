@@ -10,6 +10,7 @@ import dev.tidemark.shard.ShardCalls;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -83,7 +84,7 @@ public final class ReplicationMonitor {
   private void page(
       SnapshotQuery query, List<GroupStatus> listed, Consumer<ReplicationSnapshot> callback) {
     shards.<ShardMonitor.Page>gather(
-        (monitor, done) -> done.accept(monitor.page(query)),
+        (monitor, done) -> monitor.afterFirstRound(() -> done.accept(monitor.page(query))),
         pages -> callback.accept(join(pages, listed)),
         ShardCalls::rethrow);
   }
@@ -112,7 +113,10 @@ public final class ReplicationMonitor {
         all(pages, ShardMonitor.Page::failures).toList(),
         links.get(),
         clockSkewMs.getAsLong(),
-        disks.get());
+        disks.get(),
+        pages.get(0).usesRounds()
+            ? new TreeSet<>(all(pages, ShardMonitor.Page::unconfirmed).toList())
+            : null);
   }
 
   private static <T> Stream<T> all(

@@ -6,6 +6,9 @@ import dev.tidemark.link.SyncStatus;
 import dev.tidemark.scrub.DamagedRange;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedSet;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One broker's view of replication. The component names, including those of the nested records, are
@@ -25,6 +28,8 @@ import java.util.Objects;
  * @param links the links whose topics and offsets this broker copies
  * @param clockSkewMs how far the wall clock is ahead of the other nodes', if that suspends deletion
  *     by time; otherwise 0
+ * @param unconfirmed the partitions, as {@code topic-index}, that the broker leads with neither a
+ *     lease nor a recent replica round; null if it uses no rounds
  */
 public record ReplicationSnapshot(
     int brokerId,
@@ -40,7 +45,8 @@ public record ReplicationSnapshot(
     List<String> failures,
     List<SyncStatus> links,
     long clockSkewMs,
-    List<DiskTrend> disks) {
+    List<DiskTrend> disks,
+    @Nullable SortedSet<String> unconfirmed) {
 
   public ReplicationSnapshot {
     // Earlier releases do not send these fields.
@@ -48,6 +54,11 @@ public record ReplicationSnapshot(
     failures = Objects.requireNonNullElse(failures, List.of());
     links = Objects.requireNonNullElse(links, List.of());
     disks = Objects.requireNonNullElse(disks, List.of());
+  }
+
+  /** Returns whether the broker serves a partition that it leads. */
+  public boolean serves(TopicPartition led) {
+    return serving || (unconfirmed != null && !unconfirmed.contains(led.toString()));
   }
 
   /** Returns this snapshot with the replicas of all its pages. */
@@ -66,6 +77,7 @@ public record ReplicationSnapshot(
         failures,
         links,
         clockSkewMs,
-        disks);
+        disks,
+        unconfirmed);
   }
 }

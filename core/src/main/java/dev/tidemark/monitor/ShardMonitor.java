@@ -3,6 +3,7 @@ package dev.tidemark.monitor;
 import dev.tidemark.compare.ReplicaComparer;
 import dev.tidemark.compare.ReplicaDifference;
 import dev.tidemark.env.Shard;
+import dev.tidemark.env.Timers;
 import dev.tidemark.link.Mirrors;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
@@ -11,11 +12,13 @@ import dev.tidemark.metrics.Latency;
 import dev.tidemark.metrics.MetricVisitor;
 import dev.tidemark.partition.Partitions;
 import dev.tidemark.replica.FetchHold;
+import dev.tidemark.replica.LeaderProofs;
 import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.scrub.DamagedRange;
 import dev.tidemark.scrub.Scrubber;
+import dev.tidemark.shard.Join;
 import dev.tidemark.shard.ShardPlacement.Share;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -34,7 +37,11 @@ public final class ShardMonitor {
   static final Comparator<TopicPartition> ORDER =
       Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
+  /** Below the timeouts of those who ask for a snapshot. */
+  private static final long ROUND_WAIT_MS = 1_000;
+
   private final int brokerId;
+  private final Timers timers;
   private final Partitions partitions;
   private final ReplicationHistory history;
   private final EventFailures failures = new EventFailures();
@@ -45,6 +52,8 @@ public final class ShardMonitor {
   /** The shard's part of a {@link ReplicationSnapshot}. */
   record Page(
       boolean serving,
+      boolean usesRounds,
+      List<String> unconfirmed,
       LeaderSummary.Builder leaders,
       Latency.Sample commits,
       List<ReplicaStatus> replicas,
@@ -56,6 +65,7 @@ public final class ShardMonitor {
 
   public ShardMonitor(int brokerId, Shard shard, Share share, Partitions partitions) {
     this.brokerId = brokerId;
+    this.timers = shard.timers();
     this.partitions = partitions;
     this.history = new ReplicationHistory(brokerId, shard, share);
     partitions.stats().reportTo(history);
@@ -88,6 +98,36 @@ public final class ShardMonitor {
     }
   }
 
+  /**
+   * Runs {@code action} once it is known which leaders serve. Rounds start with the first request
+   * that finds no lease, so on an idle broker none has been confirmed yet.
+   */
+  void afterFirstRound(Runnable action) {
+    List<PartitionLeader> leaders = unconfirmed();
+    if (leaders.isEmpty()) {
+      action.run();
+      return;
+    }
+    Join earlier = Join.of(1, action); // ignores the second arrival
+    timers.schedule(ROUND_WAIT_MS, earlier::arrive);
+    Join all = Join.of(leaders.size(), earlier::arrive);
+    for (PartitionLeader leader : leaders) {
+      if (!partitions.proofs().awaitProof(leader, LeaderProofs.Round.RECENT, any -> all.arrive())) {
+        all.arrive();
+      }
+    }
+  }
+
+  private List<PartitionLeader> unconfirmed() {
+    LeaderProofs proofs = partitions.proofs();
+    List<PartitionLeader> leaders = new ArrayList<>();
+    if (!proofs.isStrict() && !proofs.holdsLease()) {
+      partitions.forEachLeader(leaders::add);
+      leaders.removeIf(proofs::mayServe);
+    }
+    return leaders;
+  }
+
   Page page(SnapshotQuery query) {
     LeaderSummary.Builder summary = new LeaderSummary.Builder();
     if (query.after() == null) {
@@ -96,6 +136,10 @@ public final class ShardMonitor {
     List<PartitionReplica> selected = select(query);
     return new Page(
         partitions.mayServe(),
+        !partitions.proofs().isStrict(),
+        query.after() == null
+            ? unconfirmed().stream().map(one -> one.log().id().dirName()).toList()
+            : List.of(),
         summary,
         history.commits(),
         selected.stream().limit(PAGE_SIZE).map(this::status).toList(),

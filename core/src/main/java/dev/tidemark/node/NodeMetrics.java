@@ -56,6 +56,11 @@ public final class NodeMetrics {
 
   /** Why the running node does not serve clients; null if it does. */
   public @Nullable String notServingReason() {
+    return partitions.proofs().isStrict() ? noLeaseReason() : null;
+  }
+
+  /** Why the running node's leaders cannot serve on their own; null if they can. */
+  public @Nullable String noLeaseReason() {
     return partitions.mayServe()
         ? null
         : "the broker's lease has expired: no active controller has acknowledged its heartbeats";

@@ -52,16 +52,16 @@ class NodeHealthTest {
   }
 
   @Test
-  void oneControllerIsActiveAndABrokerWithoutOneServesNoClient() throws IOException {
+  void oneControllerIsActiveAndABrokerWithoutOneHasNoLease() throws IOException {
     cluster.formatted(Collections.nCopies(3, "broker,controller"), Map.of()).startAll();
     cluster.scheduler.runForMs(SESSION_MS);
     assertThat(active(1) + active(2) + active(3)).isEqualTo(1);
-    assertThat(metrics(3).notServingReason()).isNull();
+    assertThat(metrics(3).noLeaseReason()).isNull();
 
     cluster.node(1).kill();
     cluster.node(2).kill();
     cluster.scheduler.runForMs(2 * SESSION_MS);
     assertThat(active(3)).isZero();
-    assertThat(metrics(3).notServingReason()).contains("active controller");
+    assertThat(metrics(3).noLeaseReason()).contains("active controller");
   }
 }

@@ -141,9 +141,7 @@ public final class CatchUpCommand implements Callable<Integer> {
     }
     List<PartitionFacts> missing =
         last.partitions().entrySet().stream()
-            .filter(
-                one ->
-                    selected.test(one.getKey().topic()) && !last.isServing(one.getValue().leader()))
+            .filter(one -> selected.test(one.getKey().topic()) && !last.isServed(one.getKey()))
             .map(Map.Entry::getValue)
             .toList();
     List<String> unknown = new ArrayList<>();

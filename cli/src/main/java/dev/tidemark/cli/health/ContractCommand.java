@@ -166,16 +166,16 @@ public final class ContractCommand implements Callable<Integer> {
   private List<TopicPartition> unserved(Survey survey) {
     return survey.partitions().entrySet().stream()
         .filter(one -> isSelected(one.getKey().topic()))
-        .filter(one -> isOutOfService(survey, one.getValue().leader()))
+        .filter(one -> isOutOfService(survey, one.getKey(), one.getValue().leader()))
         .map(Map.Entry::getKey)
         .toList();
   }
 
   /** A broker that denied its report may well be serving. */
-  private static boolean isOutOfService(Survey survey, int leader) {
+  private static boolean isOutOfService(Survey survey, TopicPartition partition, int leader) {
     Throwable failure = survey.unresponsive().get(leader);
     boolean isDenied = failure != null && failure.getCause() instanceof AuthorizationException;
-    return leader >= 0 && !survey.isServing(leader) && !isDenied;
+    return leader >= 0 && !survey.isServed(partition) && !isDenied;
   }
 
   private static String availability(Contract contract, List<TopicPartition> unserved) {
@@ -201,6 +201,12 @@ public final class ContractCommand implements Callable<Integer> {
     table.add(
         "single writer", contract.singleWriter().statement(), contract.singleWriter().enforcedBy());
     table.print();
+    System.out.println();
+    System.out.println(
+        "Without a controller quorum, " + contract.withoutQuorum().statement() + ".");
+    if (contract.withoutQuorum().exception() != null) {
+      System.out.println("Exception to single writer: " + contract.withoutQuorum().exception());
+    }
     System.out.println();
     TextTable links = new TextTable("ACKS", "WEAKEST-LINK");
     contract.durability().forEach(one -> links.add(one.acks(), one.weakestLink()));

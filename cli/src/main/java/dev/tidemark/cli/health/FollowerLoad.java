@@ -58,7 +58,7 @@ public final class FollowerLoad {
               .mapToDouble(one -> (snapshot.timestampMs() - one.timestampMs()) / 1e3)
               .sum();
       for (ReplicaStatus replica : snapshot.replicas()) {
-        if (snapshot.serving()
+        if (snapshot.serves(replica.topicPartition())
             && replica.leader() != null
             && !replica.leader().followers().isEmpty()
             && topics.test(replica.topic())) {

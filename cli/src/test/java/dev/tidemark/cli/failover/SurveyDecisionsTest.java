@@ -77,7 +77,8 @@ class SurveyDecisionsTest {
                 List.of(),
                 List.of(),
                 0,
-                List.of())));
+                List.of(),
+                null)));
   }
 
   private Survey survey(int leader, List<Integer> isr) {

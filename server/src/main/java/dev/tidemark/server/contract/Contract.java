@@ -25,6 +25,7 @@ public record Contract(
     Promise ordering,
     Promise freshness,
     Promise singleWriter,
+    WithoutQuorum withoutQuorum,
     long maxStalenessMs,
     int copiesNow,
     List<Finding> warnings) {
@@ -64,15 +65,17 @@ public record Contract(
                 "acks=1",
                 "A record is acknowledged while only the leader has it."),
             acksAll(rules, smallest, warnings));
+    WithoutQuorum withoutQuorum = WithoutQuorum.of(rules, partitions, brokers);
     if (rules.link().isMirror()) {
-      return MirrorContract.of(topic, rules, durability, partitions, warnings);
+      return MirrorContract.of(topic, rules, durability, withoutQuorum, partitions, warnings);
     }
     return new Contract(
         topic,
         durability,
         ordering(rules),
         freshness(rules, brokers),
-        singleWriter(brokers),
+        singleWriter(brokers, withoutQuorum),
+        withoutQuorum,
         rules.maxStalenessMs(),
         partitions.stream().mapToInt(rules::copiesNow).min().orElseThrow(),
         warnings);
@@ -137,9 +140,13 @@ public record Contract(
         config + ", " + ReadConfig.CONFIRM + "=" + confirmation);
   }
 
-  private static Promise singleWriter(BrokerFacts brokers) {
+  private static Promise singleWriter(BrokerFacts brokers, WithoutQuorum withoutQuorum) {
+    String statement =
+        withoutQuorum.exception() == null
+            ? "a leader stops before the next starts"
+            : "a deposed leader acknowledges no new write";
     return brokers.lease()
-        ? new Promise(true, "a leader stops before the next starts", "tidemark.leader.lease=on")
+        ? new Promise(true, statement, "tidemark.leader.lease=on")
         : new Promise(
             false,
             "only for acks=all",

@@ -13,6 +13,7 @@ final class MirrorContract {
       String topic,
       TopicRules rules,
       List<Contract.Durability> writable,
+      WithoutQuorum withoutQuorum,
       List<PartitionFacts> partitions,
       List<Finding> warnings) {
     String config =
@@ -42,6 +43,7 @@ final class MirrorContract {
             ReadConfig.MAX_STALENESS_MS + "=" + boundMs),
         new Contract.Promise(
             true, "only the source takes writes, unless a promotion is forced", config),
+        withoutQuorum,
         boundMs,
         partitions.stream().mapToInt(rules::copiesNow).min().orElseThrow(),
         warnings);

@@ -14,6 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,11 @@ final class BrokerPoller {
   }
 
   record Polled(State state, @Nullable ReplicationSnapshot snapshot) {
+    /** Whether the broker serves a partition that it leads. */
+    boolean serves(TopicPartition led) {
+      return snapshot == null ? state == State.OLDER_RELEASE : snapshot.serves(led);
+    }
+
     static Polled of(ReplicationSnapshot snapshot) {
       return new Polled(snapshot.serving() ? State.SERVING : State.NO_LEASE, snapshot);
     }

@@ -1,6 +1,7 @@
 package dev.tidemark.server.dashboard;
 
 import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.EffectiveConfigs;
 import dev.tidemark.metadata.InterBrokerListener;
 import dev.tidemark.server.contract.BrokerFacts;
@@ -87,7 +88,11 @@ final class ClusterLayout {
     brokers().forEach(broker -> racks.put(broker.id(), broker.rack().orElse("")));
     BrokerFacts brokers =
         new BrokerFacts(
-            racks, true, config.cluster().leaderLease(), config.readsFromNearestReplica());
+            racks,
+            true,
+            config.cluster().leaderLease(),
+            !config.cluster().isLeaseStrict() && ClusterFeatures.hasReplicaRounds(image),
+            config.readsFromNearestReplica());
     EffectiveConfigs configs = new EffectiveConfigs(config.nodeId(), config.texts());
     image.topics().topicsByName().values().stream()
         .sorted(

@@ -13,7 +13,6 @@ import dev.tidemark.server.http.LocalBroker;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -58,11 +57,12 @@ final class ClusterOverview {
   /**
    * Counts over users' topics, or over internal ones.
    *
-   * @param offline the partitions without a leader that responds and holds its lease. Without a
+   * @param offline the partitions without a leader that responds and serves them. Without a
    *     controller, the metadata still names leaders.
    */
   record Tally(int topics, int partitions, long offline, long underReplicated) {}
 
+  /** {@code confirmed} counts the partitions that the broker serves without a lease. */
   record BrokerView(
       int id,
       String address,
@@ -70,10 +70,15 @@ final class ClusterOverview {
       BrokerPoller.State state,
       @Nullable String httpUrl,
       int leaders,
+      int confirmed,
       @Nullable LeaderSummary summary) {}
 
   record PartitionView(
-      String name, String topic, PartitionFacts facts, Map<Integer, ReplicaStatus> replicas) {}
+      String name,
+      String topic,
+      PartitionFacts facts,
+      boolean served,
+      Map<Integer, ReplicaStatus> replicas) {}
 
   ClusterOverview(LocalBroker local, BrokerPoller poller, LayoutCache layouts) {
     this.layouts = layouts;
@@ -106,55 +111,63 @@ final class ClusterOverview {
             .toList(),
         page.page(),
         page.pages(),
-        shown.stream().map(one -> partition(one, snapshots)).toList(),
+        shown.stream().map(one -> partition(one, polled)).toList(),
         events(snapshots),
         layout.warnings());
   }
 
   private static Tally tally(ClusterLayout layout, Map<Integer, Polled> polled, boolean internal) {
-    Set<Integer> serving = new HashSet<>();
-    polled.forEach(
-        (id, one) -> {
-          if (one.state() == BrokerPoller.State.SERVING
-              || one.state() == BrokerPoller.State.OLDER_RELEASE) {
-            serving.add(id);
-          }
-        });
     List<ClusterLayout.TopicLayout> topics =
         layout.topics().stream().filter(one -> one.counts().internal() == internal).toList();
     return new Tally(
         topics.size(),
         topics.stream().mapToInt(one -> one.counts().partitions()).sum(),
         topics.stream()
-            .flatMap(one -> one.partitions().stream())
-            .filter(one -> !serving.contains(one.leader()))
+            .flatMap(
+                topic ->
+                    topic.partitions().stream().filter(one -> !isServed(topic.name(), one, polled)))
             .count(),
         topics.stream().mapToLong(one -> one.counts().underReplicated()).sum());
   }
 
+  private static boolean isServed(String topic, PartitionFacts facts, Map<Integer, Polled> polled) {
+    Polled leader = polled.get(facts.leader());
+    return leader != null && leader.serves(new TopicPartition(topic, facts.partition()));
+  }
+
   private static BrokerView broker(ClusterLayout layout, BrokerRegistration broker, Polled polled) {
     Node address = layout.address(broker);
+    int leaders = layout.leaderCount(broker.id());
+    ReplicationSnapshot snapshot = polled.snapshot();
+    Set<String> unconfirmed =
+        snapshot == null || snapshot.serving() ? null : snapshot.unconfirmed();
     return new BrokerView(
         broker.id(),
         address == null ? "" : address.host() + ":" + address.port(),
         broker.rack().orElse(""),
         polled.state(),
         layout.httpUrl(broker.id()),
-        layout.leaderCount(broker.id()),
-        polled.snapshot() == null ? null : polled.snapshot().summary());
+        leaders,
+        unconfirmed == null ? 0 : Math.max(0, leaders - unconfirmed.size()),
+        snapshot == null ? null : snapshot.summary());
   }
 
-  private static PartitionView partition(Partition partition, List<ReplicationSnapshot> snapshots) {
+  private static PartitionView partition(Partition partition, Map<Integer, Polled> polled) {
     Map<Integer, ReplicaStatus> replicas = new TreeMap<>();
     TopicPartition id = partition.id();
-    for (ReplicationSnapshot snapshot : snapshots) {
+    for (ReplicationSnapshot snapshot : BrokerPoller.snapshots(polled).toList()) {
       for (ReplicaStatus replica : snapshot.replicas()) {
         if (replica.topicPartition().equals(id)) {
           replicas.put(snapshot.brokerId(), replica);
         }
       }
     }
-    return new PartitionView(partition.name(), partition.topic(), partition.facts(), replicas);
+    return new PartitionView(
+        partition.name(),
+        partition.topic(),
+        partition.facts(),
+        isServed(partition.topic(), partition.facts(), polled),
+        replicas);
   }
 
   private List<ReplicationEvent> events(List<ReplicationSnapshot> snapshots) {

@@ -9,7 +9,9 @@ import dev.tidemark.server.survey.ClusterCalls;
 import dev.tidemark.server.survey.ControllerReport;
 import dev.tidemark.server.survey.Survey;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
 
 /** Finds nodes that are unavailable or at risk. */
 final class NodeChecks {
@@ -76,22 +78,42 @@ final class NodeChecks {
             .map(Node::id)
             .filter(id -> !survey.reports().containsKey(id))
             .toList();
-    boolean serves =
-        survey.reports().isEmpty()
-            || survey.reports().keySet().stream().anyMatch(survey::isServing);
     return Observation.of(
             Severity.CRITICAL,
             "no-controller",
             "cluster",
-            (serves
-                    ? "No active controller responded, so no leader can be replaced."
-                    : "No controller is active, so no partition serves reads or writes.")
+            serviceWithoutController(survey)
                 + (absent.isEmpty()
                     ? ""
                     : " There is no response from " + Phrases.brokers(absent) + "."),
             "Start or restart controllers until a majority runs, and check the network between them.",
             "tidemark broker list")
         .proving(new Fault.NoController());
+  }
+
+  private static String serviceWithoutController(Survey survey) {
+    if (survey.reports().isEmpty()
+        || survey.reports().keySet().stream().anyMatch(survey::isServing)) {
+      return "No active controller responded, so no leader can be replaced.";
+    }
+    long served = survey.partitions().keySet().stream().filter(survey::isServed).count();
+    return served == 0
+        ? "No controller is active, so no partition serves reads or writes."
+        : "No controller is active, so no leader, ISR, topic or ACL can change. Reads and writes continue on %d of %d partitions; stopping a broker can end that."
+            .formatted(served, survey.partitions().size());
+  }
+
+  private static String serviceWithoutLease(Survey survey, BrokerReport report) {
+    if (report.snapshot() == null || report.snapshot().unconfirmed() == null) {
+      return "Its lease has expired, so it serves no clients.";
+    }
+    List<TopicPartition> led =
+        survey.partitions().entrySet().stream()
+            .filter(one -> one.getValue().leader() == report.node().id())
+            .map(Map.Entry::getKey)
+            .toList();
+    return "Its lease has expired, so it serves as leader only where its followers confirm it: on %d of %d partitions."
+        .formatted(led.stream().filter(survey::isServed).count(), led.size());
   }
 
   private static Observation unresponsive(Survey survey, Node node) {
@@ -143,7 +165,7 @@ final class NodeChecks {
                   Severity.CRITICAL,
                   "lease-expired",
                   subject,
-                  "Its lease has expired, so it serves no clients.",
+                  serviceWithoutLease(survey, report),
                   "Restore its connection to the controllers.",
                   "tidemark quorum")
               .proving(new Fault.Broker(id))

@@ -299,7 +299,8 @@ public final class BrokerProcess {
             Optional.ofNullable(
                 isBroker
                     ? started.metrics(0).notServingReason()
-                    : started.controllerMetrics().notReadyReason()));
+                    : started.controllerMetrics().notReadyReason()),
+        () -> Optional.ofNullable(isBroker ? started.metrics(0).noLeaseReason() : null));
     links.start(started, sockets, callers, control);
     monitoring.refreshJmx();
   }

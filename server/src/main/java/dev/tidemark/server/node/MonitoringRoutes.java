@@ -36,7 +36,10 @@ record MonitoringRoutes(
             "/readyz",
             Route.Access.OPEN,
             RouteRule.PUBLIC,
-            (call, parameters) -> probe.checkReadiness().thenApply(MonitoringRoutes::health)),
+            (call, parameters) ->
+                probe
+                    .checkReadiness()
+                    .thenCombine(probe.checkLimitation(), MonitoringRoutes::readiness)),
         Route.get(
             "/metrics",
             Route.Access.PRIVATE_NAME,
@@ -47,6 +50,16 @@ record MonitoringRoutes(
             Route.Access.OPEN,
             RouteRule.PUBLIC,
             (call, parameters) -> CompletableFuture.completedFuture(index(call))));
+  }
+
+  /** Without a quorum no broker has a lease, and a 503 would take all out of a load balancer. */
+  private static HttpReply readiness(Optional<String> problem, Optional<String> limitation) {
+    return problem.isPresent() || limitation.isEmpty()
+        ? health(problem)
+        : HttpReply.text(
+            OK,
+            "ok, but only for eventual reads and for partitions whose followers confirm their leader; "
+                + limitation.get());
   }
 
   private static HttpReply health(Optional<String> problem) {

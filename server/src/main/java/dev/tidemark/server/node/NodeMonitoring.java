@@ -82,6 +82,8 @@ final class NodeMonitoring {
     if (!serving) {
       return probe.isStopping() ? SHUTTING_DOWN : STARTING;
     }
-    return probe.checkReadiness().get().isEmpty() ? RUNNING : RECOVERY;
+    return probe.checkReadiness().get().isEmpty() && probe.checkLimitation().get().isEmpty()
+        ? RUNNING
+        : RECOVERY;
   }
 }

@@ -20,6 +20,7 @@ final class ProcessProbe {
   private final List<? extends Shard> serving;
   private final Duration timeout;
   private volatile Supplier<Optional<String>> readiness = Optional::empty;
+  private volatile Supplier<Optional<String>> limitation = Optional::empty;
   private volatile UnaryOperator<String> explanation = reason -> reason;
   private volatile @Nullable String notServing = "the broker is starting";
   private volatile @Nullable String fatalFailure;
@@ -35,10 +36,12 @@ final class ProcessProbe {
   }
 
   /**
-   * Called after startup. From then on, {@code notReadyReason} decides readiness; it runs on the
-   * first shard.
+   * Called after startup. From then on, {@code notReadyReason} decides readiness, and {@code
+   * limitedReason} whether a ready node serves in full. Both run on the first shard.
    */
-  void onServing(Supplier<Optional<String>> notReadyReason) {
+  void onServing(
+      Supplier<Optional<String>> notReadyReason, Supplier<Optional<String>> limitedReason) {
+    limitation = limitedReason;
     readiness = notReadyReason;
     notServing = null;
   }
@@ -89,6 +92,11 @@ final class ProcessProbe {
             ? check(readiness)
             : CompletableFuture.completedFuture(Optional.of(problem)))
         .thenApply(reason -> reason.map(explanation));
+  }
+
+  /** Returns why a ready node does not serve in full; empty if it does. */
+  CompletableFuture<Optional<String>> checkLimitation() {
+    return check(serving.get(0), limitation).thenApply(reason -> reason.map(explanation));
   }
 
   private CompletableFuture<Optional<String>> check(Supplier<Optional<String>> onShard) {

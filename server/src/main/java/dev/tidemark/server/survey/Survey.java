@@ -153,6 +153,12 @@ public record Survey(
     return report != null && (report.snapshot() == null || report.snapshot().serving());
   }
 
+  /** Returns whether a surveyed partition's leader serves it, by its lease or by replica rounds. */
+  public boolean isServed(TopicPartition partition) {
+    BrokerReport report = reports.get(requireNonNull(partitions.get(partition)).leader());
+    return report != null && (report.snapshot() == null || report.snapshot().serves(partition));
+  }
+
   /** Returns the contract-related configs of a surveyed topic. */
   public TopicRules rules(String topic) {
     return TopicRules.of(requireNonNull(topicConfigs.get(topic)));
@@ -191,6 +197,7 @@ public record Survey(
                 .collect(Collectors.toMap(Node::id, node -> Objects.toString(node.rack(), ""))),
             tidemark,
             tidemark && reports.values().stream().noneMatch(BrokerReport::isLeaseOff),
+            snapshots().stream().anyMatch(one -> one.unconfirmed() != null),
             reports.values().stream().anyMatch(BrokerReport::allowsFollowerReads));
     Map<String, List<PartitionFacts>> topics = new TreeMap<>();
     partitions.forEach(

@@ -12,11 +12,11 @@ const STATES = {
 };
 
 /** @param {Broker} broker */
-export const isUp = ({ state }) => STATES[state][1] !== "bad";
+export const isUp = ({ state, confirmed }) => confirmed > 0 || STATES[state][1] !== "bad";
 
 /** @param {Broker} broker @param {State} state */
-export function brokerCard({ id, state, address, rack, leaders }, { controls, cluster }) {
-  const [text, tone] = STATES[state];
+export function brokerCard({ id, state, address, rack, leaders, confirmed }, { controls, cluster }) {
+  const [text, tone] = confirmed > 0 ? [`No lease, serves ${number(confirmed)}`, "warn"] : STATES[state];
   const isLocal = id === cluster.brokerId;
   const action = state === "FENCED" || state === "NOT_RESPONDING" ? "Restart" : "Kill";
   const details = [address, rack && `rack ${rack}`, `leads ${number(leaders)}`].filter(Boolean).join(" · ");

@@ -61,7 +61,7 @@ function show(state, filter) {
 
 /** @param {Cluster} cluster */
 function totals({ brokerId, brokers, users, internal }) {
-  const stale = brokers.some((broker) => broker.id === brokerId && !isUp(broker));
+  const stale = brokers.some((broker) => broker.id === brokerId && broker.state === "NO_LEASE");
   const up = brokers.filter(isUp).length;
   const written = brokers.reduce((sum, broker) => sum + (broker.summary?.writeRate.bytesPerSecond ?? 0), 0);
   /** @param {string} label @param {"offline" | "underReplicated"} field @param {string} tone */

@@ -1,7 +1,6 @@
 // Each partition's replicas as bars on a shared offset scale.
 
 import { act, produce } from "./api.js";
-import { isUp } from "./brokers.js";
 import { badge, button, bytes, h, number, set, toast } from "./dom.js";
 import { link } from "./router.js";
 import { pager } from "./widgets.js";
@@ -39,7 +38,7 @@ function article(partition, state) {
       h("h3", link(name, ["topics", topic])),
       h("small", `epoch ${facts.leaderEpoch} · ISR ${facts.isr.join(", ") || "empty"}`),
       facts.leader < 0 && badge("No leader", "bad"),
-      state.cluster.brokers.some((one) => one.id === facts.leader && !isUp(one)) && badge("Leader not serving", "bad"),
+      facts.leader >= 0 && !partition.served && badge("Leader not serving", "bad"),
       leader?.underMinIsr && badge("Under min ISR", "bad"),
       leader && leader.stalledMs > STALLED_MS && badge(`HW stalled ${Math.round(leader.stalledMs / 1000)} s`, "warn"),
     ),

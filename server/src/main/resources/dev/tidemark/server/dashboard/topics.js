@@ -84,16 +84,18 @@ function detail({ topic, contract, configs }) {
     Ordering: contract.ordering,
     Freshness: contract.freshness,
     "Single writer": contract.singleWriter,
+    "Without a quorum": contract.withoutQuorum,
   }).flatMap(([title, promise]) => [h("dt.muted", title), h("dd", promise?.statement)]);
   const warnings = contract.warnings
     .filter(({ severity }) => severity !== "INFO")
     .map(({ problem }) => h("p.warn", problem));
+  const { exception } = contract.withoutQuorum;
   const overrides = Object.entries(configs).map(([key, value]) => `${key}=${value}`);
   return [
     tiles,
     h(
       "div.cards",
-      card("Contract", h("dl", ...promises), ...warnings),
+      card("Contract", h("dl", ...promises), exception && h("p.muted", exception), ...warnings),
       card(
         "Configs",
         overrides.length ? h("pre", overrides.join("\n")) : h("p.muted", "All are the brokers' defaults."),

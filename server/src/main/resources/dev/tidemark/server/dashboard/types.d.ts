@@ -35,6 +35,7 @@ interface Broker {
   address: string;
   rack: string;
   state: "SERVING" | "NO_LEASE" | "NOT_RESPONDING" | "FENCED" | "OLDER_RELEASE";
+  confirmed: number;
   httpUrl: string | null;
   leaders: number;
   summary: {
@@ -52,6 +53,7 @@ interface Partition {
   name: string;
   topic: string;
   facts: { partition: number; leader: number; leaderEpoch: number; replicas: number[]; isr: number[] };
+  served: boolean;
   replicas: Record<number, Replica>;
 }
 
@@ -88,6 +90,7 @@ interface Topic {
 }
 
 interface Contract extends Record<"ordering" | "freshness" | "singleWriter", { statement: string }> {
+  withoutQuorum: { statement: string; exception: string | null };
   durability: { statement: string }[];
   warnings: { severity: string; problem: string }[];
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ContractTest {
   private static final BrokerFacts BROKERS =
-      new BrokerFacts(Map.of(1, "", 2, "", 3, "", 4, "", 5, ""), true, true, false);
+      new BrokerFacts(Map.of(1, "", 2, "", 3, "", 4, "", 5, ""), true, true, true, false);
 
   private static Contract evaluate(
       int replicas, int isr, Map<String, String> configs, BrokerFacts brokers) {
@@ -63,9 +63,27 @@ class ContractTest {
     assertThat(contract.warnings().get(0).check()).isEqualTo(weakest);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "3, min.insync.replicas, 1, true, at least 2 members and all of them",
+    "3, min.insync.replicas, 3, true, at least 3 members",
+    "5, tidemark.commit.slack, 2, true, at least 3 members and those that a commit needs",
+    "3, unclean.leader.election.enable, true, false, unclean elections",
+    "1, min.insync.replicas, 1, false, one replica"
+  })
+  void onlyATopicThatServesWithoutAQuorumHasTheException(
+      int replicas, String key, String value, boolean serves, String statement) {
+    WithoutQuorum promise =
+        evaluate(replicas, replicas, Map.of(key, value), BROKERS).withoutQuorum();
+
+    assertThat(promise.serves()).isEqualTo(serves);
+    assertThat(promise.exception() != null).isEqualTo(serves);
+    assertThat(promise.statement()).contains(statement);
+  }
+
   @Test
   void racksFollowerReadsAndTheLeaseCount() {
-    var brokers = new BrokerFacts(Map.of(1, "a", 2, "a", 3, "a", 4, "b"), true, false, true);
+    var brokers = new BrokerFacts(Map.of(1, "a", 2, "a", 3, "a", 4, "b"), true, false, false, true);
     Contract contract =
         evaluate(3, 3, Map.of(TopicRules.MIN_ISR, "2", TopicRules.FLUSH, "1"), brokers);
     assertThat(contract.warnings())

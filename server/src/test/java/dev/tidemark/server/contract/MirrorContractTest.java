@@ -26,7 +26,7 @@ class MirrorContractTest {
         List.of(
             new PartitionFacts(0, 1, 0, all, all, List.of()),
             new PartitionFacts(1, 1, 0, all, List.of(1, 2), List.of())),
-        new BrokerFacts(Map.of(1, "", 2, "", 3, ""), true, true, false));
+        new BrokerFacts(Map.of(1, "", 2, "", 3, ""), true, true, true, false));
   }
 
   @Test

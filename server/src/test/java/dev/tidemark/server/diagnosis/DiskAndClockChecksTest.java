@@ -60,7 +60,8 @@ class DiskAndClockChecksTest {
             List.of(),
             List.of(),
             clockSkewMs,
-            List.of(trend));
+            List.of(trend),
+            null);
     Survey survey =
         new Survey(
             true,

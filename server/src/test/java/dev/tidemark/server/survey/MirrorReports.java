@@ -48,6 +48,7 @@ public final class MirrorReports {
         List.of(),
         syncs,
         0,
-        List.of());
+        List.of(),
+        null);
   }
 }

@@ -47,7 +47,8 @@ final class ScenarioGroups {
               """
               frozen-leader impatient-controller isolated-leader two-at-once follower-ahead
               committed-tail-is-kept isolated-pair recreated-under-a-lease forgotten-leader
-              successor-without-metadata
+              successor-without-metadata round-proposed-member round-while-draining
+              round-silent-replicas
               """),
           new Group(
               "Shutdowns and reassignments",
