@@ -141,6 +141,9 @@ public final class Cluster implements AutoCloseable {
     for (Node node : nodes) {
       launch(node.id(), wrapper);
     }
+    if (brokers.size() < nodes.size()) {
+      quorum().awaitAllVoters(); // has its own timeout, since twice as many JVMs are starting
+    }
     for (Node node : brokers) {
       await("all brokers", () -> topics().metadata(node.id(), Set.of()).brokers().size() == size());
     }

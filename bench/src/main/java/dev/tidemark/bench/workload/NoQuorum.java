@@ -76,6 +76,7 @@ final class NoQuorum extends Workload {
     }
 
     List<Rates> measure(String title, double standardSeconds) throws Exception {
+      failures.clear();
       List<Rates> all = run(standardSeconds);
       for (Rates rates : all.subList(Math.max(0, all.size() - RECORDED_ROUNDS), all.size())) {
         trial.record(title + ", `acks=all` records/s", rates.writes);
