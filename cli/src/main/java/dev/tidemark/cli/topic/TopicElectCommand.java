@@ -5,6 +5,7 @@ import dev.tidemark.cli.cluster.Topics;
 import dev.tidemark.cli.common.AdminCommand;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.FailureText;
+import dev.tidemark.cli.common.SilentReplicaWarning;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;

@@ -1,4 +1,4 @@
-package dev.tidemark.cli.topic;
+package dev.tidemark.cli.common;
 
 import java.util.Collection;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.tidemark.cli.topic;
+package dev.tidemark.cli.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
