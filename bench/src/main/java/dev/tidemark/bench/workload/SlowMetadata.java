@@ -64,10 +64,12 @@ final class SlowMetadata extends Workload {
 
   private static void replaceController(Trial trial, Cluster cluster, int victim, String title)
       throws Exception {
-    if (cluster.quorum().hasLeaderBut(victim)) {
-      trial.note(title + ": the slow syncs had **already replaced** the controller.");
-    }
+    boolean isReplaced = cluster.quorum().hasLeaderBut(victim);
     cluster.terminate(victim);
+    if (isReplaced) {
+      trial.note(title + ": another controller was **already active**, so no election was timed.");
+      return;
+    }
     long startNs = System.nanoTime();
     cluster.await(
         "an active controller",
