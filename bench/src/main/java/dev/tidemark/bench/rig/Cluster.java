@@ -138,11 +138,14 @@ public final class Cluster implements AutoCloseable {
 
   /** The same through a {@linkplain #launch(int, List) wrapper}. */
   public void start(List<String> wrapper) throws Exception {
-    for (Node node : nodes) {
+    for (Node node : voters) {
       launch(node.id(), wrapper);
     }
     if (brokers.size() < nodes.size()) {
-      quorum().awaitAllVoters(); // has its own timeout, since twice as many JVMs are starting
+      quorum().awaitAllVoters(); // a broker exits if its registration takes too long
+      for (Node node : brokers) {
+        launch(node.id(), wrapper);
+      }
     }
     for (Node node : brokers) {
       await("all brokers", () -> topics().metadata(node.id(), Set.of()).brokers().size() == size());
