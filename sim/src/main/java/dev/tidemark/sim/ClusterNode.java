@@ -485,7 +485,8 @@ public final class ClusterNode {
   private void onProcessEnded(boolean losesPower) {
     incarnation++;
     if (running) {
-      observer.beforeProcessEnd(this, losesPower);
+      // After a fatal error, this runs within an event of the process.
+machine.unobserved(() -> observer.beforeProcessEnd(this, losesPower));
     }
     running = false;
     ready = false;
