@@ -486,7 +486,7 @@ public final class ClusterNode {
     incarnation++;
     if (running) {
       // After a fatal error, this runs within an event of the process.
-machine.unobserved(() -> observer.beforeProcessEnd(this, losesPower));
+      machine.unobserved(() -> observer.beforeProcessEnd(this, losesPower));
     }
     running = false;
     ready = false;

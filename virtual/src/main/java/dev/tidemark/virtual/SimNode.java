@@ -200,7 +200,8 @@ public final class SimNode {
     }
   }
 
-  /** Runs a port's implementation or a checker, with no trap on its calls and no latent rot. */ public void unobserved(Runnable port) {
+  /** Runs a port's implementation or a checker, with no trap on its calls and no latent rot. */
+  public void unobserved(Runnable port) {
     Activity caller = activity;
     activity = null;
     showsRot = false;
