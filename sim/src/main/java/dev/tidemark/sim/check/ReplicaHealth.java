@@ -1,5 +1,7 @@
 package dev.tidemark.sim.check;
 
+import org.apache.kafka.metadata.BrokerRegistration;
+import static java.util.Objects.requireNonNull;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
@@ -29,7 +31,11 @@ public final class ReplicaHealth {
 
   /** Two equal values mean that nothing has restarted, moved or reset the replicas in between. */
   public record Condition(
-      int leader, int partitionEpoch, List<PartitionReplica> roles, int interferences) {}
+      int leader, int partitionEpoch, List<PartitionReplica> roles, int interferences) {
+/** What the leader knows of its followers now. */
+public String describeLeader() { return roles.stream().filter(PartitionLeader.class::isInstance).map(PartitionLeader.class::cast)
+.map(role -> "ISR %s, high watermark %d, log end %d, followers %s".formatted(role.inSyncReplicas(), role.highWatermark(), role.log().logEndOffset(),
+ role.followerProofs().stream().map(one -> one.brokerId() + " at " + role.followerEndOffset(one.brokerId())).toList())).findFirst().orElseThrow(); } }
 
   private final SimulatedCluster cluster;
   private final Supplier<MetadataImage> committed;
@@ -71,6 +77,11 @@ public final class ReplicaHealth {
     }
     Set<Integer> members = new TreeSet<>(leader.inSyncReplicas());
     members.addAll(leader.proposedInSyncReplicas());
+// As in Kafka, the high watermark also waits for an unfenced replica that is about to rejoin.
+var brokers = requireNonNull(cluster.node(state.leader).insight()).applied().cluster().brokers();
+for (int id : state.replicas) {
+BrokerRegistration broker = brokers.get(id);
+if (leader.followerEndOffset(id) >= 0 && broker != null && !broker.fenced()) { members.add(id); } }
     return conditionOf(topic, state, members);
   }
 

@@ -110,14 +110,13 @@ public final class Bystander {
     } else if (now != null && violations.nowMs() >= deadlineMs) {
       violations.add(
           Invariant.BYSTANDER_SERVED,
-          "%s-0 has healthy replicas, but node %d (%s its lease) has served no %s for %d ms; last response: %s"
+          "%s-0 has healthy replicas, but node %d (%s its lease) has served no %s for %d ms; %s; last response: %s"
               .formatted(
                   client.topic(),
                   now.leader(),
                   health.holdsLease(now.leader()) ? "with" : "without",
                   step().name,
-                  LIMIT_MS,
-                  rejection));
+                  LIMIT_MS, now.describeLeader(), rejection));
       startOver(now);
     }
     int leader = health.leaderOf(client.topic());
