@@ -38,6 +38,10 @@ public final class DirectoryDeletion {
   private final Set<String> occupied = new HashSet<>();
   private final Set<LogId> leaving = new LinkedHashSet<>();
   private final ArrayDeque<Deletion> ready = new ArrayDeque<>(0);
+
+  /** The leaving partitions whose topic was deleted meanwhile, so their lost tails must go too. */
+  private final Set<LogId> orphaned = new HashSet<>();
+
   private boolean isRenaming;
   private @Nullable Runnable whenIdle;
 
@@ -167,6 +171,11 @@ public final class DirectoryDeletion {
     isRenaming = false;
     batch.forEach(deletion -> occupied.remove(deletion.id().dirName()));
     batch.forEach(deletion -> leaving.remove(deletion.id()));
+    List<Uuid> deletedTopics =
+        batch.stream().map(Deletion::id).filter(orphaned::remove).map(LogId::topicId).toList();
+    if (!deletedTopics.isEmpty()) {
+      deleteLostTails(deletedTopics);
+    }
     renameNext();
     onNamesFreed.run();
     Runnable action = whenIdle;
@@ -206,6 +215,7 @@ public final class DirectoryDeletion {
 
   /** Deletes the lost tails that reassigned partitions of these deleted topics have left behind. */
   public void deleteLostTails(List<Uuid> topicIds) {
+    leaving.stream().filter(id -> topicIds.contains(id.topicId())).forEach(orphaned::add);
     Directory directory = logDir.directory();
     // Runs after the pending renames, because they may create lost tail directories. Uses a shared
     // queue, because every shard finds and deletes the same directories.

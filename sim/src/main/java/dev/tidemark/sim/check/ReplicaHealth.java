@@ -1,7 +1,7 @@
 package dev.tidemark.sim.check;
 
-import org.apache.kafka.metadata.BrokerRegistration;
 import static java.util.Objects.requireNonNull;
+
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
@@ -18,6 +18,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
@@ -32,10 +33,29 @@ public final class ReplicaHealth {
   /** Two equal values mean that nothing has restarted, moved or reset the replicas in between. */
   public record Condition(
       int leader, int partitionEpoch, List<PartitionReplica> roles, int interferences) {
-/** What the leader knows of its followers now. */
-public String describeLeader() { return roles.stream().filter(PartitionLeader.class::isInstance).map(PartitionLeader.class::cast)
-.map(role -> "ISR %s, high watermark %d, log end %d, followers %s".formatted(role.inSyncReplicas(), role.highWatermark(), role.log().logEndOffset(),
- role.followerProofs().stream().map(one -> one.brokerId() + " at " + role.followerEndOffset(one.brokerId())).toList())).findFirst().orElseThrow(); } }
+    /** What the leader knows of its followers now. */
+    public String describeLeader() {
+      return roles.stream()
+          .filter(PartitionLeader.class::isInstance)
+          .map(PartitionLeader.class::cast)
+          .map(
+              role ->
+                  "ISR %s, high watermark %d, log end %d, followers %s"
+                      .formatted(
+                          role.inSyncReplicas(),
+                          role.highWatermark(),
+                          role.log().logEndOffset(),
+                          role.followerProofs().stream()
+                              .map(
+                                  one ->
+                                      one.brokerId()
+                                          + " at "
+                                          + role.followerEndOffset(one.brokerId()))
+                              .toList()))
+          .findFirst()
+          .orElseThrow();
+    }
+  }
 
   private final SimulatedCluster cluster;
   private final Supplier<MetadataImage> committed;
@@ -77,11 +97,15 @@ public String describeLeader() { return roles.stream().filter(PartitionLeader.cl
     }
     Set<Integer> members = new TreeSet<>(leader.inSyncReplicas());
     members.addAll(leader.proposedInSyncReplicas());
-// As in Kafka, the high watermark also waits for an unfenced replica that is about to rejoin.
-var brokers = requireNonNull(cluster.node(state.leader).insight()).applied().cluster().brokers();
-for (int id : state.replicas) {
-BrokerRegistration broker = brokers.get(id);
-if (leader.followerEndOffset(id) >= 0 && broker != null && !broker.fenced()) { members.add(id); } }
+    // As in Kafka, the high watermark also waits for an unfenced replica that is about to rejoin.
+    var brokers =
+        requireNonNull(cluster.node(state.leader).insight()).applied().cluster().brokers();
+    for (int id : state.replicas) {
+      BrokerRegistration broker = brokers.get(id);
+      if (leader.followerEndOffset(id) >= 0 && broker != null && !broker.fenced()) {
+        members.add(id);
+      }
+    }
     return conditionOf(topic, state, members);
   }
 

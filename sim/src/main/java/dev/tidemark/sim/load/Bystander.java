@@ -116,7 +116,9 @@ public final class Bystander {
                   now.leader(),
                   health.holdsLease(now.leader()) ? "with" : "without",
                   step().name,
-                  LIMIT_MS, now.describeLeader(), rejection));
+                  LIMIT_MS,
+                  now.describeLeader(),
+                  rejection));
       startOver(now);
     }
     int leader = health.leaderOf(client.topic());
