@@ -2,6 +2,7 @@ package dev.tidemark.sim.check;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
@@ -98,11 +99,17 @@ public final class ReplicaHealth {
     Set<Integer> members = new TreeSet<>(leader.inSyncReplicas());
     members.addAll(leader.proposedInSyncReplicas());
     // As in Kafka, the high watermark also waits for an unfenced replica that is about to rejoin.
-    var brokers =
-        requireNonNull(cluster.node(state.leader).insight()).applied().cluster().brokers();
+    ClusterNode node = cluster.node(state.leader);
+    long sinceMs =
+        node.machine().clock().monotonicMs()
+            - node.config(SupportedConfigs.REPLICA_LAG_TIME_MAX_MS);
+    var brokers = requireNonNull(node.insight()).applied().cluster().brokers();
     for (int id : state.replicas) {
       BrokerRegistration broker = brokers.get(id);
-      if (leader.followerEndOffset(id) >= 0 && broker != null && !broker.fenced()) {
+      if (leader.followerEndOffset(id) >= 0
+          && leader.lastFetchMs(id) >= sinceMs
+          && broker != null
+          && !broker.fenced()) {
         members.add(id);
       }
     }
