@@ -121,7 +121,7 @@ class SecondDefenceTest {
 """
 # A divergence
 
-    brokers 1, 2, 3, 4 with producer.id.expiration.ms=60000 %s
+    brokers 1, 2, 3, 4 with producer.id.expiration.ms=60000 tidemark.clock.skew.max.ms=0 %s
     topic events on 1, 2, 3
     transaction log on 4
     producer shop starts
