@@ -191,7 +191,7 @@ public final class TransactionCoordinator {
 
   private void submit(String transactionalId, Operation operation) {
     StatePartition partition = partitions.of(transactionalId);
-    Consumer<Boolean> afterWait =
+    Consumer<Boolean> onProof =
         isProven -> {
           if (isProven) {
             submitProven(transactionalId, operation);
@@ -199,12 +199,7 @@ public final class TransactionCoordinator {
             operation.fail(Errors.NOT_COORDINATOR);
           }
         };
-    if (partition == null
-        || !context
-            .proofs()
-            .awaitProof(partition.log().leader(), LeaderProofs.Round.NEW, afterWait)) {
-      submitProven(transactionalId, operation);
-    }
+    context.proofs().prove(partition == null ? null : partition.log().leader(), onProof);
   }
 
   private void submitProven(String transactionalId, Operation operation) {

@@ -12,6 +12,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.EndTxnRequestData;
+import org.apache.kafka.common.message.EndTxnResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -295,5 +298,20 @@ class WithoutLeaseTest extends ShareGroupFixture {
     }
 
     assertThat(dead.heartbeat(epoch).errorCode()).isEqualTo(Errors.UNKNOWN_MEMBER_ID.code());
+  }
+
+  @Test
+  void aDeposedCoordinatorDoesNotJudgeAnIdThatItDoesNotKnow() throws IOException {
+    startWith();
+    cluster.create(Topic.TRANSACTION_STATE_TOPIC_NAME, List.of(1, 2, 3));
+    cluster.cut(1, CONTROLLER);
+    cluster.runForMs(10_000);
+    ShareClient client = new ShareClient(cluster, "a", "t");
+
+    for (int i = 0; i < 2; i++) { // only the first one waits for a proof
+      var end = new EndTxnRequestData().setTransactionalId("shop").setProducerId(1);
+      assertThat(client.call(1, end, EndTxnResponseData.class).errorCode())
+          .isEqualTo(Errors.NOT_COORDINATOR.code());
+    }
   }
 }
