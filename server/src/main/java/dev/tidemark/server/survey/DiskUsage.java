@@ -45,6 +45,18 @@ public record DiskUsage(DescribeLogDirsResult dir, DiskTrend trend) {
   public boolean isLow() {
     return usedPercent() >= LOW_PERCENT
         || (secondsLeft() < LOW_SECONDS
-            && trend.grownBytes() * MAX_EXTRAPOLATION > dir.usableBytes());
+            && grownByReplicas() * MAX_EXTRAPOLATION > dir.usableBytes());
+  }
+
+  /**
+   * An upper bound. Other files, such as another directory's reserve, are often written only once.
+   */
+  private long grownByReplicas() {
+    return Math.min(
+        trend.grownBytes(),
+        dir.topics().stream()
+            .flatMap(topic -> topic.partitions().stream())
+            .mapToLong(partition -> partition.partitionSize())
+            .sum());
   }
 }

@@ -130,4 +130,11 @@ class DiskAndClockChecksTest {
 
     assertThat(finding(900, 1).toString()).contains("clock-skew", "broker 1", "8 days ahead");
   }
+
+  @Test
+  void theGrowthOfOtherFilesIsNotExtrapolated() {
+    trend = new DiskTrend("/data", MB, 60 * MB);
+
+    assertThat(check(600, 0)).isEmpty();
+  }
 }
