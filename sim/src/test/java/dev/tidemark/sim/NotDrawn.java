@@ -41,6 +41,9 @@ final class NotDrawn {
           Map.entry(
               "tidemark.link.*[.](topics|groups|sync.interval.ms)",
               "They configure the copying of topics and offsets, which needs an admin client"),
+          Map.entry(
+              "tidemark.clock.skew.max.ms",
+              "Clock jumps test its default; 0 gives up a promise that is checked"),
           Map.entry("tidemark.data.shards", "The simulator gives each process its shards itself"),
           Map.entry(
               "compression\\..*\\.level",
