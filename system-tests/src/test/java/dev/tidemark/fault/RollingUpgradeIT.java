@@ -36,7 +36,7 @@ class RollingUpgradeIT {
         (cluster, load) -> {
           for (NodeUnderTest node : cluster.nodes()) {
             assertThat(command(cluster, "feature upgrade").err())
-                .contains("cannot be set to level 3");
+                .contains("cannot be set to level 4");
             upgrade(cluster, node, PreviousRelease.FIRST, load);
           }
           String toQuorum = "topic alter " + FaultRun.TOPIC + " --commit majority";

@@ -55,7 +55,7 @@ class QuorumCommitIT {
   @Test
   void aNewClusterHasTheFeatureLevel() {
     assertThat(run("feature list").out()).containsPattern("tidemark.version +4 +4");
-    assertThat(run("feature upgrade").requireSuccess().out()).contains("level 3");
+    assertThat(run("feature upgrade").requireSuccess().out()).contains("level 4");
   }
 
   @Test
