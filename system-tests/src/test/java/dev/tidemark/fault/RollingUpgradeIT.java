@@ -88,6 +88,9 @@ class RollingUpgradeIT {
             upgrade(cluster, node, PreviousRelease.THIRD, load);
             assertOnlyNewJobsAreDelivered(cluster, "after " + node.id());
           }
+          assertThat(command(cluster, "feature upgrade").requireSuccess().out())
+              .contains("level 4");
+          assertOnlyNewJobsAreDelivered(cluster, "upgraded");
         });
   }
 
