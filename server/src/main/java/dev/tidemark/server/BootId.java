@@ -57,7 +57,10 @@ public final class BootId {
   static String instanceOf(String mount, Path sysfs) throws IOException {
     String number = mount.substring(mount.indexOf(' ') + 1);
     Path device = sysfs.resolve("dev/block").resolve(number);
-    if (Files.isSymbolicLink(device)) {
+    if (!Files.isSymbolicLink(device)) {
+      return mount;
+    }
+    try {
       Path name = Files.readSymbolicLink(device).getFileName();
       for (String driver : DRIVERS) {
         Path loaded = sysfs.resolve("fs").resolve(driver).resolve(name);
@@ -65,6 +68,8 @@ public final class BootId {
           return driver + " " + number + " " + Files.getAttribute(loaded, "unix:ino");
         }
       }
+    } catch (UnsupportedOperationException e) {
+      LOG.debug("The file system provider cannot identify {}", device, e);
     }
     return mount;
   }
