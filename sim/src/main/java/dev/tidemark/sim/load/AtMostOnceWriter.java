@@ -1,6 +1,7 @@
 package dev.tidemark.sim.load;
 
 import dev.tidemark.sim.SimulatedCluster;
+import dev.tidemark.sim.check.ClusterChecks;
 import dev.tidemark.sim.check.PartitionHistory;
 import java.util.List;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -89,7 +90,8 @@ public final class AtMostOnceWriter {
       history.acknowledgedByLeader(leader, offset, key, client.responseSentAtMs());
       if (acks == 1) {
         long unused = client.requireLeader(leader, history, 0);
-        if (!client.wasSentUnderLease()) {
+        // On the unsafe topic, a power outage also loses committed records.
+        if (!client.wasSentUnderLease() && !client.topic().equals(ClusterChecks.UNSAFE_TOPIC)) {
           history.acknowledged(offset, key); // it must be as safe as with acks=all
         }
       }
