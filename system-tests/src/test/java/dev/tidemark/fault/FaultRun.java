@@ -40,9 +40,9 @@ import org.jspecify.annotations.Nullable;
  * One run: load on three nodes, seeded faults, and the final checks. Every acknowledged record is
  * on every replica exactly once, at its acknowledged offset and in its producer's order. The
  * replicas' files are equal. Every record that a consumer read is still at its offset. No
- * partition's end offset decreased. No two nodes responded as leader in the same epoch or at the
- * same time. Every read was as fresh as its level requires. Every token names its batch's leader
- * epoch. Each {@link Feature} adds its own load and checks.
+ * partition's end offset decreased. No two nodes responded as leader in the same epoch, and none to
+ * a request that followed its successor's response. Every read was as fresh as its level requires.
+ * Every token names its batch's leader epoch. Each {@link Feature} adds its own load and checks.
  */
 final class FaultRun {
   private static final int NODES = 3;
@@ -59,10 +59,17 @@ final class FaultRun {
   private final List<FeatureLoad> featureLoads = new ArrayList<>();
   private final Map<String, Integer> kinds = new TreeMap<>();
   private @Nullable Load load;
+  private boolean hasStrictLease;
 
   FaultRun(long seed, Set<Feature> features) {
     this.seed = seed;
     this.features = features;
+  }
+
+  /** Also requires that no node sends a response after its successor has. */
+  FaultRun withStrictLease(boolean value) {
+    hasStrictLease = value;
+    return this;
   }
 
   static String rackOf(int nodeId) {
@@ -139,6 +146,7 @@ final class FaultRun {
     return """
         tidemark.http.listener=127.0.0.1:0
         tidemark.data.shards=%d
+        %s
         broker.rack=rack-{id}
         replica.selector.class=org.apache.kafka.common.replica.RackAwareReplicaSelector
         log.cleaner.backoff.ms=500
@@ -147,6 +155,7 @@ final class FaultRun {
         """
         .formatted(
             1 << Math.floorMod(seed, 3),
+            hasStrictLease ? "tidemark.leader.lease=strict" : "",
             features.contains(Feature.LOG_DIR_MOVES) ? LogDirMoves.BROKER_CONFIG : "");
   }
 
@@ -163,7 +172,7 @@ final class FaultRun {
     try {
       runOn(cluster, disruption);
     } catch (Throwable e) {
-      throw new AssertionError(this + "\n" + cluster.logs(), e);
+      throw new AssertionError(e + "\n" + this + "\n" + cluster.logs(), e);
     }
   }
 
@@ -201,7 +210,7 @@ final class FaultRun {
   private void runOn(NodeCluster cluster, Disruption disruption) throws Exception {
     try {
       startFeatureLoads(cluster);
-      load = new Load(cluster, TOPIC, PARTITIONS, seed);
+      load = new Load(cluster, TOPIC, PARTITIONS, seed, hasStrictLease);
       disruption.run(load);
       assignToAll(cluster);
       awaitInSync(cluster);

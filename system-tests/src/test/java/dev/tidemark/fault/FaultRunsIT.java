@@ -23,7 +23,8 @@ class FaultRunsIT {
   void noAcknowledgedRecordIsLostAndNoConsumedRecordChanges() throws Exception {
     Map<String, Integer> kinds = new TreeMap<>();
     for (int i = 0; i < RUNS; i++) {
-      FaultRun run = new FaultRun(SEED + i, Feature.drawnBy(SEED + i));
+      FaultRun run =
+          new FaultRun(SEED + i, Feature.drawnBy(SEED + i)).withStrictLease((SEED + i) % 5 == 2);
       long startNs = System.nanoTime();
       run.run(SECONDS);
       System.out.printf("%s in %d s%n", run, (System.nanoTime() - startNs) / 1_000_000_000);

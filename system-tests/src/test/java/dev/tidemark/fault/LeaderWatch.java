@@ -31,13 +31,19 @@ final class LeaderWatch {
 
   private final String topic;
   private final int partitions;
+  private final boolean hasStrictLease;
   private final List<Thread> threads = new ArrayList<>();
   private final List<ConcurrentLinkedQueue<LeaderObservation>> answers = new ArrayList<>();
   private final ConcurrentLinkedQueue<String> failures = new ConcurrentLinkedQueue<>();
   private volatile boolean stopped;
 
-  /** Starts the threads. */
-  LeaderWatch(NodeCluster cluster, String topic, int partitions) {
+  /**
+   * Starts the threads. With a strict lease, a node must still lead when it sends a response.
+   * Otherwise it must have led at some time after the request, so a node that is frozen before it
+   * sends may do so afterward.
+   */
+  LeaderWatch(NodeCluster cluster, String topic, int partitions, boolean hasStrictLease) {
+    this.hasStrictLease = hasStrictLease;
     this.topic = topic;
     this.partitions = partitions;
     for (int i = 0; i < partitions; i++) {
@@ -92,7 +98,7 @@ final class LeaderWatch {
                             nodeId,
                             one.leaderEpoch(),
                             one.offset(),
-                            answer.notBeforeNs(),
+                            hasStrictLease ? answer.notBeforeNs() : answer.requestedNs(),
                             answer.receivedNs())));
   }
 

@@ -27,12 +27,13 @@ final class Load {
   private final List<KcatWriter> kcatWriters = new ArrayList<>();
   private final List<KcatReader> kcatReaders = new ArrayList<>();
 
-  Load(NodeCluster cluster, String topic, int partitions, long seed) throws IOException {
+  Load(NodeCluster cluster, String topic, int partitions, long seed, boolean hasStrictLease)
+      throws IOException {
     this.partitions = partitions;
     this.rack = FaultRun.rackOf(1 + Math.floorMod(seed, cluster.nodes().size()));
     Map<String, String> connection = cluster.connection(TestSecurity.USER);
     reader = new Reader(connection, topic, partitions, "");
-    watch = new LeaderWatch(cluster, topic, partitions);
+    watch = new LeaderWatch(cluster, topic, partitions, hasStrictLease);
     for (String name : List.of("a", "b")) {
       writers.add(new Writer(name, connection, topic, partitions, seed + name.charAt(0)));
     }

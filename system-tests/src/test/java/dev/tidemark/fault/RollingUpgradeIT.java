@@ -111,7 +111,7 @@ class RollingUpgradeIT {
 
   private static void run(long seed, PreviousRelease release, String config, Roll roll)
       throws Exception {
-    FaultRun run = new FaultRun(seed, Set.of());
+    FaultRun run = new FaultRun(seed, Set.of()).withStrictLease(true);
     try (NodeCluster cluster = NodeCluster.start(3, config, release.install())) {
       run.run(
           cluster,

@@ -109,10 +109,11 @@ final class TimedConnection implements AutoCloseable {
   /**
    * A response and the interval in which it was sent.
    *
+   * @param requestedNs a time just before the request was sent
    * @param notBeforeNs the last time at which none of it had arrived
    * @param receivedNs the time at which all of it had arrived
    */
-  record TimedResponse(ByteBuffer frame, long notBeforeNs, long receivedNs) {}
+  record TimedResponse(ByteBuffer frame, long requestedNs, long notBeforeNs, long receivedNs) {}
 
   /**
    * Waits for the response without a timeout. Returns null if {@code stopped} becomes true first.
@@ -120,7 +121,8 @@ final class TimedConnection implements AutoCloseable {
   @Nullable TimedResponse call(ByteBuffer request, BooleanSupplier stopped) throws IOException {
     ByteBuffer frame = ByteBuffer.allocate(LENGTH_BYTES + request.remaining());
     frame.putInt(request.remaining()).put(request);
-    long notBeforeNs = System.nanoTime();
+    long requestedNs = System.nanoTime();
+    long notBeforeNs = requestedNs;
     socket.getOutputStream().write(frame.array());
     ByteBuffer answer = ByteBuffer.allocate(LENGTH_BYTES);
     boolean hasLength = false;
@@ -144,7 +146,7 @@ final class TimedConnection implements AutoCloseable {
         answer = ByteBuffer.allocate(answer.getInt(0));
       }
     }
-    return new TimedResponse(answer.flip(), notBeforeNs, System.nanoTime());
+    return new TimedResponse(answer.flip(), requestedNs, notBeforeNs, System.nanoTime());
   }
 
   /** Returns the number of bytes read, or 0 after a short timeout. */
