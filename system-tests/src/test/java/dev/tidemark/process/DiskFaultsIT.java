@@ -70,6 +70,25 @@ class DiskFaultsIT {
   }
 
   @Test
+  void doctorWarnsOfAFillingDiskBeforehandWithTheTimeLeft() throws Exception {
+    try (NodeCluster cluster = NodeCluster.startOnVolumes(1, FileSystem.EXT4, "")) {
+      cluster.createTopic("events", List.of(1), Map.of());
+      assertThat(cluster.command("doctor").out()).doesNotContain("disk-full");
+
+      cluster.await(
+          "a warning",
+          () -> {
+            cluster.produce("events", "x".repeat(300_000));
+            return cluster.command("doctor").out().contains("disk-full");
+          });
+
+      assertThat(cluster.command("doctor").out().replaceAll("\\s+", " "))
+          .containsPattern("is [1-7]?\\d % full.*At the present rate of .*/s, it is full in \\d")
+          .contains("The largest topic, events,", "set retention.bytes=0");
+    }
+  }
+
+  @Test
   void loweringRetentionFreesDisksThatActiveSegmentsHaveFilled() throws Exception {
     String configs =
         "log.retention.check.interval.ms=500\nlog.segment.delete.delay.ms=500\nlog.initial.task.delay.ms=500";

@@ -51,7 +51,7 @@ public record BrokerReport(
         calls.isTidemark()
             ? SnapshotCall.fetch(calls.caller(), node, query, SNAPSHOT_TIMEOUT_MS).orElse(null)
             : null;
-    if (dirs.stream().anyMatch(dir -> DiskUsage.of(dir, snapshot).isLow())) {
+    if (dirs.stream().anyMatch(dir -> DiskUsage.of(dir, snapshot).mayBeLow())) {
       var withSizes = new DescribeLogDirsRequestData().setTopics(null);
       PrivateField.CLOSED_BYTES.putFlag(withSizes);
       dirs = logDirs(calls, node, withSizes);

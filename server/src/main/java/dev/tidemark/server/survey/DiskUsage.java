@@ -43,9 +43,17 @@ public record DiskUsage(DescribeLogDirsResult dir, DiskTrend trend) {
 
   /** Whether the volume is nearly full, or soon will be. */
   public boolean isLow() {
+    return isLowAfter(grownByReplicas());
+  }
+
+  /** Whether {@link #isLow} may hold once the sizes of the replicas are known. */
+  boolean mayBeLow() {
+    return isLowAfter(trend.grownBytes());
+  }
+
+  private boolean isLowAfter(long grownBytes) {
     return usedPercent() >= LOW_PERCENT
-        || (secondsLeft() < LOW_SECONDS
-            && grownByReplicas() * MAX_EXTRAPOLATION > dir.usableBytes());
+        || (secondsLeft() < LOW_SECONDS && grownBytes * MAX_EXTRAPOLATION > dir.usableBytes());
   }
 
   /**
