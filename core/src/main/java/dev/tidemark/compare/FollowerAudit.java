@@ -58,6 +58,9 @@ final class FollowerAudit {
     /** Withdraws the leader and {@code peers} from the ISR and ELR. */
     void withdraw(LogId id, int leaderEpoch, List<Integer> peers);
 
+    /** See {@link MissingRecords}. */
+    boolean lacksRecords(PartitionLeader leader, FollowerProof follower);
+
     void onMarksChanged(LogId id);
 
     void onEnded(FollowerProof follower, Purpose purpose);
@@ -81,6 +84,40 @@ final class FollowerAudit {
   }
 
   void start() {
+    if (!leader.isCurrent(follower) || !owner.lacksRecords(leader, follower)) {
+      compare();
+    } else if (leader.followerProofs().stream()
+        .allMatch(one -> leader.followerStartOffset(one.brokerId()) >= 0)) {
+      copyAgain();
+    } else {
+      retry(this::start); // another follower may yet confirm the higher start
+    }
+  }
+
+  /**
+   * Needs no vote, since the leader has the missing records. The follower keeps its others as a
+   * lost tail.
+   */
+  private void copyAgain() {
+    long offset = leader.log().logStartOffset();
+    follower.transitionToDifferent(offset);
+    owner.differences().put(id, follower.brokerId(), offset, State.REPAIRING);
+    // Its last Fetch may predate a Discard, so the generation must come with its present start.
+    call(
+        follower,
+        new PeerCall.Digest(DigestQuery.ofBatches(offset, offset + 1, offset + 1)),
+        reply -> {
+          if (reply.digest().status() != Status.DELETED || !leader.isCurrent(follower)) {
+            retry(this::start);
+          } else if (mayBeElectable(follower)) {
+            call(follower, new PeerCall.Differs(offset, true), any -> retry(this::start));
+          } else {
+            discard(new PeerCall.Discard(offset, reply.generation()));
+          }
+        });
+  }
+
+  private void compare() {
     long startOffset =
         switch (purpose) {
           case JOIN -> follower.unprovenOffset();

@@ -123,7 +123,8 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
         continue;
       }
       if (Math.min(follower.unprovenOffset(), leader.marks().verifiedOffset())
-          < leader.lastStableOffset()) {
+              < leader.lastStableOffset()
+          || owner.lacksRecords(leader, follower)) {
         audit(leader, follower, Purpose.RECENT);
       }
       if (follower.fullPassDueMs() == Long.MIN_VALUE) {
@@ -141,6 +142,14 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
       audit(leader, follower, Purpose.JOIN);
     }
     return intervalMs > 0;
+  }
+
+  @Override
+  public void onHigherStart(PartitionLeader leader, FollowerProof follower) {
+    if (intervalMs > 0 && follower.isComparable() && owner.lacksRecords(leader, follower)) {
+      follower.transitionToDifferent(leader.log().logStartOffset());
+      audit(leader, follower, Purpose.JOIN);
+    }
   }
 
   /** An audit may end immediately and call the leader, so it starts in its own event. */
@@ -243,6 +252,12 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
     @Override
     public void withdraw(LogId id, int leaderEpoch, List<Integer> peers) {
       withdrawals.add(id, leaderEpoch, peers);
+    }
+
+    @Override
+    public boolean lacksRecords(PartitionLeader leader, FollowerProof follower) {
+      return MissingRecords.areMissingOn(
+          follower.brokerId(), leader, context.view().image(), shard().inApplicationTime().clock());
     }
 
     @Override

@@ -30,4 +30,9 @@ record ShardRepairs(ReplicaComparer comparer, SourceChecks sources) implements R
   public void checkSource(PartitionFollower follower, BooleanSupplier isWanted, Runnable onIntact) {
     sources.start(follower, isWanted, onIntact);
   }
+
+  @Override
+  public void onHigherStart(PartitionLeader leader, FollowerProof follower) {
+    comparer.onHigherStart(leader, follower);
+  }
 }

@@ -569,11 +569,16 @@ public final class PartitionLeader extends PartitionReplica {
     long end = log().logEndOffset();
     context().contacts().recordFetch(fetch.replicaId(), log().id(), nowMs);
     long startBefore = follower.logStartOffset();
+    long brokerEpochBefore = follower.brokerEpoch();
     if (!follower.hasFetched()) {
       observers.onFirstFetch();
     }
     follower.onFetch(fetch, end, nowMs);
     logStart.onFetch(fetch, nowMs);
+    if (fetch.logStartOffset() > log().logStartOffset()
+        && (fetch.logStartOffset() != startBefore || fetch.brokerEpoch() != brokerEpochBefore)) {
+      context().repairs().onHigherStart(this, follower.proof());
+    }
     isrState.maybeExpand(follower, highWatermark(), epochStartOffset, end, nowMs);
     advanceHighWatermark();
     if (follower.logStartOffset() != startBefore) {
@@ -713,6 +718,12 @@ public final class PartitionLeader extends PartitionReplica {
   public long followerEndOffset(int brokerId) {
     ReplicaProgress progress = isrState.progressOf(brokerId);
     return progress == null ? ReplicaProgress.UNKNOWN : progress.endOffset();
+  }
+
+  /** A follower's log start offset; -1 if it has not fetched or the broker is not a follower. */
+  public long followerStartOffset(int brokerId) {
+    ReplicaProgress progress = isrState.progressOf(brokerId);
+    return progress == null ? ReplicaProgress.UNKNOWN : progress.logStartOffset();
   }
 
   /**

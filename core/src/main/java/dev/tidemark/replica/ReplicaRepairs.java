@@ -40,4 +40,10 @@ public interface ReplicaRepairs {
   default boolean compareBeforeJoining(PartitionLeader leader, FollowerProof follower) {
     return false;
   }
+
+  /**
+   * A follower reports a higher log start offset than its leader's. Called before that Fetch can
+   * add it to the ISR.
+   */
+  default void onHigherStart(PartitionLeader leader, FollowerProof follower) {}
 }
