@@ -6,9 +6,12 @@ import dev.tidemark.bench.load.Probe;
 import dev.tidemark.bench.load.Topic;
 import dev.tidemark.bench.rig.Cluster;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -24,9 +27,11 @@ final class Bystanders implements AutoCloseable {
 
   private final Trial trial;
   private final Cluster cluster;
-  private final int via;
+
   private final Topic topic;
   private final Map<String, List<Probe>> probes = new LinkedHashMap<>();
+  private final Set<TopicPartition> leftOut = new HashSet<>();
+  private volatile int via;
 
   /** Starts writing to {@code leaders} brokers, from {@code firstLeader} on. */
   Bystanders(Trial trial, Cluster cluster, int firstLeader, int leaders) throws Exception {
@@ -52,6 +57,19 @@ final class Bystanders implements AutoCloseable {
     add("commits", Call.commit(group, partition), () -> cluster.coordinator(group, via));
   }
 
+  /**
+   * Forgets the writers of a broker that is about to stop. Needs a leader on each broker, from
+   * broker 1 on.
+   */
+  void leaveOut(int broker) {
+    via = cluster.next(broker);
+    leftOut.add(new TopicPartition(topic.name(), broker - 1));
+    List<Probe> writers =
+        Objects.requireNonNull(probes.get("writes")).subList(2 * (broker - 1), 2 * broker);
+    writers.forEach(Probe::close);
+    writers.clear();
+  }
+
   private Callable<Endpoint> leaderOf(TopicPartition partition) {
     return () -> cluster.topics().leader(partition, via);
   }
@@ -74,6 +92,7 @@ final class Bystanders implements AutoCloseable {
             trial.note(title + ": " + kind + " failed with " + seen.failures() + ".");
           }
         });
+    epochs.keySet().removeAll(leftOut);
     epochs.entrySet().removeAll(cluster.topics().leaderEpochs(topic, via).entrySet());
     trial.record(title + ", partitions with an election", epochs.size());
   }

@@ -7,6 +7,7 @@ import dev.tidemark.bench.rig.ClusterSpec;
 import dev.tidemark.bench.rig.SlowSyncs;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Whether controllers on slow disks elect a leader, and whether writes notice. */
 final class SlowMetadata extends Workload {
@@ -32,9 +33,9 @@ final class SlowMetadata extends Workload {
     Cluster cluster = trial.newCluster(ClusterSpec.THREE_NODES);
     cluster.start(syncs.wrapper());
     for (int delayMs : DELAYS_MS) {
-      int victim = cluster.quorum().awaitAllVoters();
+      AtomicInteger victim = new AtomicInteger(cluster.quorum().awaitAllVoters());
       String title = "Syncs of " + delayMs + " ms";
-      try (Bystanders clients = new Bystanders(trial, cluster, cluster.next(victim), 2)) {
+      try (Bystanders clients = new Bystanders(trial, cluster, 1, cluster.size())) {
         trial.observe(cluster, 3);
         clients.watch(
             title,
@@ -42,14 +43,16 @@ final class SlowMetadata extends Workload {
               syncs.setDelayMs(delayMs);
               requireDelay(clients.topic(), delayMs);
               trial.observe(cluster, 6);
-              replaceController(trial, cluster, victim, title);
+              victim.set(cluster.quorum().awaitAllVoters()); // the slowdown may have moved it
+              clients.leaveOut(victim.get());
+              replaceController(trial, cluster, victim.get(), title);
               return trial.observe(cluster, 6);
             });
         syncs.setDelayMs(0);
-        cluster.kill(victim);
+        cluster.kill(victim.get());
         if (delayMs != DELAYS_MS.get(DELAYS_MS.size() - 1)) {
-          cluster.launch(victim, syncs.wrapper());
-          cluster.topics().awaitIsr(clients.topic().partitions(), victim, cluster.size());
+          cluster.launch(victim.get(), syncs.wrapper());
+          cluster.topics().awaitIsr(clients.topic().partitions(), victim.get(), cluster.size());
         }
       }
     }
@@ -64,12 +67,7 @@ final class SlowMetadata extends Workload {
 
   private static void replaceController(Trial trial, Cluster cluster, int victim, String title)
       throws Exception {
-    boolean isReplaced = cluster.quorum().hasLeaderBut(victim);
     cluster.terminate(victim);
-    if (isReplaced) {
-      trial.note(title + ": another controller was **already active**, so no election was timed.");
-      return;
-    }
     long startNs = System.nanoTime();
     cluster.await(
         "an active controller",
