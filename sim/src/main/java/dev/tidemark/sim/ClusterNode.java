@@ -78,7 +78,7 @@ public final class ClusterNode {
   private @Nullable Shards shards;
   private IntSupplier shardCounts = () -> 1;
   private HeapBudget heap = HeapBudget.UNLIMITED;
-  private List<ClusterNode> supervised = List.of();
+  private boolean isSupervised;
   private int powerLosses;
   private int fatalErrors;
   private int incarnation;
@@ -403,14 +403,12 @@ public final class ClusterNode {
       kill();
       return;
     }
-    if (supervised.isEmpty()) {
+    if (!isSupervised) {
       failures.add(reason);
       return;
     }
-    boolean couldNotRegister =
-        reason.contains(SupportedConfigs.INITIAL_BROKER_REGISTRATION_TIMEOUT_MS.name())
-            && supervised.stream().noneMatch(ClusterNode::leadsQuorum);
-    fatalErrors += machine.hasThrown() || couldNotRegister ? 0 : 1;
+
+    fatalErrors += machine.hasThrown() ? 0 : 1;
     lastFatalError = reason;
     kill();
     int endedIncarnation = incarnation;
@@ -431,11 +429,9 @@ public final class ClusterNode {
   /**
    * Makes the process restart after each fatal error. A pending restart is dropped if the node is
    * killed or started before it is due.
-   *
-   * @param all the nodes of this cluster
    */
-  public void supervise(List<ClusterNode> all) {
-    supervised = all;
+  public void supervise() {
+    isSupervised = true;
   }
 
   public boolean leadsQuorum() {
@@ -452,10 +448,7 @@ public final class ClusterNode {
         .map(reason -> "node %d had a fatal error: %s".formatted(id, reason));
   }
 
-  /**
-   * The number of fatal errors, excluding those after an injected exception, and registrations that
-   * timed out while the cluster had no active controller.
-   */
+  /** The number of fatal errors, excluding those after an injected exception. */
   public int fatalErrorCount() {
     return fatalErrors;
   }

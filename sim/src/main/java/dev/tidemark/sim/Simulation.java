@@ -316,7 +316,7 @@ public final class Simulation {
       SeededRandomness counts = shards.fork(node.host());
       node.drawShards(() -> 1 + counts.nextInt(maxShards));
 
-      node.supervise(cluster.all());
+      node.supervise();
     }
     checks.observe(cluster);
     compareLogsPeriodically();
