@@ -219,9 +219,9 @@ public final class GroupCoordination implements MetadataListener {
     return led.leaderEpoch(partition);
   }
 
-  /** Throws a retriable error if the group is new and the groups' share of the heap is full. */
-  public void checkCapacityFor(String groupId) {
-    heapUsage.checkCapacityFor(groupId);
+  /** Throws a retriable error if the group is new and the client has no share of the heap left. */
+  public void checkCapacityFor(String groupId, String client) {
+    heapUsage.checkCapacityFor(groupId, client);
   }
 
   /** False until the offsets topic exists, and after {@link #stop}. */

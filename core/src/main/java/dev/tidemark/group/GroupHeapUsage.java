@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import dev.tidemark.env.Clock;
+import dev.tidemark.quota.ClientBudget;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -47,13 +48,12 @@ final class GroupHeapUsage {
   private static final long WARNING_INTERVAL_MS = 60_000;
 
   private final Clock clock;
-  private final long maxBytes;
+  private final ClientBudget budget;
   private final Map<String, Map<String, TopicOffsets>> groups = new HashMap<>();
 
   /** The size of a Streams group's topology, or of a share group's partitions. */
   private final Map<String, Long> extraBytes = new HashMap<>();
 
-  private long usedBytes;
   private long nextWarningMs = Long.MIN_VALUE;
 
   /**
@@ -73,7 +73,7 @@ final class GroupHeapUsage {
 
   GroupHeapUsage(Clock clock, long maxBytes) {
     this.clock = clock;
-    this.maxBytes = maxBytes;
+    this.budget = new ClientBudget(maxBytes);
   }
 
   /** Returns Kafka's serde, extended to count every record. */
@@ -95,19 +95,19 @@ final class GroupHeapUsage {
   }
 
   /**
-   * Rejects a new group if the limit is reached. The error is retriable, because the group may
-   * already exist in a partition that is still loading.
+   * Rejects a new group if the client's share is used up. The error is retriable, because the group
+   * may already exist in a partition that is still loading.
    */
-  void checkCapacityFor(String groupId) {
-    if (usedBytes < maxBytes || groups.containsKey(groupId)) {
+  void checkCapacityFor(String groupId, String client) {
+    if (groups.containsKey(groupId) || budget.admit(groupId, client)) {
       return;
     }
     String message =
         "New groups are rejected: %d groups take their whole share of the heap, %d MiB. Delete unused groups, lower offsets.retention.minutes, or raise -Xmx in TIDEMARK_HEAP_OPTS."
-            .formatted(groups.size(), maxBytes >> 20);
+            .formatted(groups.size(), budget.limitBytes() >> 20);
     if (clock.monotonicMs() >= nextWarningMs) {
       nextWarningMs = clock.monotonicMs() + WARNING_INTERVAL_MS;
-      LOG.warn(message);
+      LOG.warn("{} The latest came from {}.", message, client);
     }
     throw Errors.COORDINATOR_NOT_AVAILABLE.exception(message);
   }
@@ -166,7 +166,7 @@ final class GroupHeapUsage {
   }
 
   private void countExtra(String groupId, long bytes) {
-    usedBytes += bytes - requireNonNullElse(extraBytes.remove(groupId), 0L);
+    budget.add(groupId, bytes - requireNonNullElse(extraBytes.remove(groupId), 0L));
     if (bytes > 0) {
       Map<String, TopicOffsets> unused = add(groupId);
       extraBytes.put(groupId, bytes);
@@ -179,21 +179,21 @@ final class GroupHeapUsage {
     }
     Map<String, TopicOffsets> topics = add(key.group());
     TopicOffsets offsets = topics.computeIfAbsent(key.topic(), topic -> new TopicOffsets());
-    usedBytes -= offsets.bytes();
+    long bytesBefore = offsets.bytes();
     offsets.partitions.set(key.partition(), value != null);
     if (value != null) {
       offsets.metadataLength = Math.max(offsets.metadataLength, value.metadata().length());
     } else if (offsets.partitions.isEmpty()) {
       topics.remove(key.topic());
     }
-    usedBytes += offsets.bytes();
+    budget.add(key.group(), offsets.bytes() - bytesBefore);
   }
 
   private Map<String, TopicOffsets> add(String groupId) {
     return groups.computeIfAbsent(
         groupId,
         id -> {
-          usedBytes += GROUP_BYTES + id.length();
+          budget.add(id, GROUP_BYTES + id.length());
           return new HashMap<>(2);
         });
   }
@@ -201,9 +201,7 @@ final class GroupHeapUsage {
   private void remove(String groupId) {
     countExtra(groupId, 0);
     Map<String, TopicOffsets> topics = requireNonNull(groups.remove(groupId));
-    usedBytes -=
-        GROUP_BYTES
-            + groupId.length()
-            + topics.values().stream().mapToLong(TopicOffsets::bytes).sum();
+    long offsetBytes = topics.values().stream().mapToLong(TopicOffsets::bytes).sum();
+    budget.add(groupId, -(offsetBytes + GROUP_BYTES + groupId.length()));
   }
 }

@@ -16,6 +16,14 @@ public record ClientContext(
     SecurityProtocol securityProtocol,
     ClientInformation software) {
 
+  /**
+   * Names the client for fair shares. A client id would not do, since its default changes with each
+   * instance.
+   */
+  public String principalAndHost() {
+    return principal + " at " + address.getHostAddress();
+  }
+
   /** Returns a copy with the authenticated principal. */
   ClientContext withPrincipal(KafkaPrincipal authenticated) {
     return new ClientContext(

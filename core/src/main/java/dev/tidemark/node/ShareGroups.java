@@ -151,6 +151,7 @@ final class ShareGroups {
                   view,
                   services.get()::settingsOf,
                   services.get().maxSessions(),
+                  services.get().maxMembers(),
                   config.heap().shareBytes() / 4),
               view,
               services.get()::settingsOf,

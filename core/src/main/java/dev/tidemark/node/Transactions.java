@@ -119,7 +119,7 @@ final class Transactions {
         .leaderWrite(
             ApiKeys.WRITE_TXN_MARKERS,
             ApiRule.WRITE_TXN_MARKERS,
-            new WriteTxnMarkersHandler(markerWriter, peers.view(), peers.shard().timers()));
+            new WriteTxnMarkersHandler(markerWriter, peers.view(), peers.shard()));
   }
 
   void stop() {

@@ -62,6 +62,11 @@ public final class ShareServices {
     return brokerConfigs.share().shareGroupMaxShareSessions();
   }
 
+  /** The value of {@code group.share.max.size}. */
+  public int maxMembers() {
+    return brokerConfigs.coordinator().shareGroupMaxSize();
+  }
+
   ShareStateClient state() {
     return clients().state;
   }

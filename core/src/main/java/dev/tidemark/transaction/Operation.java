@@ -21,6 +21,7 @@ final class Operation {
   private final Callback callback;
   private Timers.@Nullable Timer timer;
   private long newProducerId = ProducerIdentity.NONE;
+  private String client = "";
   private boolean done;
 
   Operation(Transition.Rule rule, Callback callback) {
@@ -31,6 +32,16 @@ final class Operation {
     this.sharesResponse = sharesResponse;
     this.rule = rule;
     this.callback = callback;
+  }
+
+  /** Names the client that is charged if this operation creates the transactional id. */
+  Operation from(String sender) {
+    client = sender;
+    return this;
+  }
+
+  String client() {
+    return client;
   }
 
   Transition decide(@Nullable TransactionRecord current, long nowMs) {

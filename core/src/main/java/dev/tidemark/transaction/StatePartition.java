@@ -96,7 +96,7 @@ final class StatePartition {
       id.submit(operation);
     } else if (operation.decide(null, 0) instanceof Transition.Respond unknown) {
       operation.fail(unknown.error());
-    } else if (context.heap().admitsNewId()) {
+    } else if (context.heap().admit(name, operation.client())) {
       add(name).submit(operation);
     } else {
       operation.fail(Errors.COORDINATOR_NOT_AVAILABLE);

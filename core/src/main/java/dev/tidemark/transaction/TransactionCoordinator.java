@@ -67,17 +67,17 @@ public final class TransactionCoordinator {
   }
 
   /** Gives a producer the next epoch of its transactional id, and aborts any open transaction. */
-  public void initProducerId(InitProducerIdRequestData request, Consumer<Result> done) {
+  public void initProducerId(
+      InitProducerIdRequestData request, String client, Consumer<Result> done) {
     int timeoutMs = request.transactionTimeoutMs();
     if (timeoutMs <= 0 || timeoutMs > context.config().maxTimeoutMs()) {
       done.accept(Result.failed(Errors.INVALID_TRANSACTION_TIMEOUT));
       return;
     }
-    submit(
-        request.transactionalId(),
+    Transition.Rule rule =
         TransactionRules.init(
-            request.producerId(), request.producerEpoch(), timeoutMs, context.bumpsEpochs()),
-        withIdentity(done));
+            request.producerId(), request.producerEpoch(), timeoutMs, context.bumpsEpochs());
+    submit(request.transactionalId(), new Operation(rule, withIdentity(done)).from(client));
   }
 
   /**

@@ -56,7 +56,7 @@ class OffsetsLoadingTest {
     node.elect(2);
     node.shard.runAll();
 
-    assertThatCode(() -> node.groups.checkCapacityFor("new")).doesNotThrowAnyException();
+    assertThatCode(() -> node.groups.checkCapacityFor("new", "client")).doesNotThrowAnyException();
   }
 
   @Test

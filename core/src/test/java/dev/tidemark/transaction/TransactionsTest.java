@@ -407,12 +407,17 @@ class TransactionsTest {
   void newIdsAreRejectedWhenTheirShareOfTheHeapIsFull() {
     broker = broker.restartedWith(new HeapBudget(8 * 1024));
     List<Errors> results = new ArrayList<>();
-    for (int i = 0; i < 5; i++) {
+    for (int i = 0; i < 6; i++) {
       results.add(new SimTransactor(broker, "id" + i, true).init(1000));
     }
     assertThat(results)
         .containsExactly(
-            Errors.NONE, Errors.NONE, Errors.NONE, Errors.NONE, Errors.COORDINATOR_NOT_AVAILABLE);
+            Errors.NONE,
+            Errors.NONE,
+            Errors.NONE,
+            Errors.NONE,
+            Errors.NONE,
+            Errors.COORDINATOR_NOT_AVAILABLE);
     assertThat(new SimTransactor(broker, "id0", true).init(1000)).isEqualTo(Errors.NONE);
   }
 
@@ -523,7 +528,7 @@ class TransactionsTest {
             .setTransactionalId("x".repeat(40_000))
             .setTransactionTimeoutMs(1_000);
     List<Errors> results = new ArrayList<>();
-    broker.transactions().initProducerId(request, result -> results.add(result.error()));
+    broker.transactions().initProducerId(request, "client", result -> results.add(result.error()));
 
     assertThatThrownBy(() -> broker.advanceMs(100)).isInstanceOf(ContainedException.class);
     assertThat(results).containsExactly(Errors.UNKNOWN_SERVER_ERROR);

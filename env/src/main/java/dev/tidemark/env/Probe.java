@@ -155,6 +155,8 @@ public enum Probe {
   TXN_VERIFICATION_OUTDATED,
   /** A WriteTxnMarkers request arrives after a later one from the same sender. */
   TXN_MARKER_OVERTAKEN,
+  /** A coordinator's retry finds the write of its marker, and appends nothing. */
+  TXN_MARKER_AWAITED_AGAIN,
   /** A version 2 marker arrives after its producer has started the next transaction. */
   TXN_MARKER_TOO_LATE;
 

@@ -6,18 +6,32 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.config.HeapBudget;
 import dev.tidemark.protocol.AdminRequests;
+import dev.tidemark.protocol.PeerConnection;
+import dev.tidemark.replica.FetchHold;
+import dev.tidemark.replica.PartitionFollower;
+import dev.tidemark.virtual.SimShard;
+import dev.tidemark.virtual.VirtualDialer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.share.SharePartitionKey;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A stalled partition or a greedy group leaves a broker's queues and budgets usable for others. */
 class FairSharesTest extends ShareGroupFixture {
@@ -155,6 +169,114 @@ class FairSharesTest extends ShareGroupFixture {
     assertThat(cluster.highWatermark(2, "a")).isZero();
     assertThat(cluster.highWatermark(2, "b")).isEqualTo(1);
     assertThat(call(bystander, bystander.addPartition(0))).isEqualTo(Errors.NONE);
+  }
+
+  @Test
+  void aPartitionThatStallsAloneDelaysOtherMarkersOnlyBrieflyAndGetsItsOwnOnce()
+      throws IOException {
+    startFourBrokers();
+    cluster.create(Topic.TRANSACTION_STATE_TOPIC_NAME, List.of(1));
+    TransactionRequests stalled = transactionIn("a", STALLED);
+    TransactionRequests bystander = transactionIn("b", STALLED);
+    hold("a", FetchHold.HELD);
+
+    assertThat(call(stalled, stalled.end(true))).isEqualTo(Errors.NONE);
+    for (int markers = 1; markers <= 5; markers++) {
+      assertThat(call(bystander, bystander.end(true))).isEqualTo(Errors.NONE);
+      cluster.runForMs(500);
+      assertThat(cluster.highWatermark(2, "b")).isEqualTo(markers);
+      assertThat(call(bystander, bystander.addPartition(0))).isEqualTo(Errors.NONE);
+    }
+    assertThat(cluster.highWatermark(2, "a")).isZero();
+    hold("a", FetchHold.NONE);
+    cluster.runForMs(2_000);
+
+    assertThat(cluster.endOffset(2, "a")).isOne();
+    assertThat(call(stalled, stalled.addPartition(0))).isEqualTo(Errors.NONE);
+    assertThat(call(stalled, stalled.end(true))).isEqualTo(Errors.NONE);
+    cluster.runForMs(PROMPT_MS);
+    assertThat(cluster.highWatermark(2, "a")).as("after an equal marker").isEqualTo(2);
+  }
+
+  private void hold(String topic, FetchHold hold) {
+    var follower = (PartitionFollower) cluster.broker(3).insight().replica(topic, 0);
+    cluster.broker(3).dataShards().get(0).execute(() -> follower.hold(hold));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aClientThatLeaksGroupsOrTransactionalIdsLeavesRoomForAnother(boolean groups)
+      throws IOException {
+    start(1, Map.of());
+    cluster.create(Topic.TRANSACTION_STATE_TOPIC_NAME, List.of(1));
+    cluster.broker(1).limitHeap(new HeapBudget(512 << 10));
+    restart();
+    Function<String, TransactionRequests.Call> create =
+        id ->
+            groups
+                ? new TransactionRequests.Call(8, commitOf(id))
+                : new TransactionRequests(id, "t", false).init(60_000);
+    Predicate<TransactionRequests.Call> leaker = clientOn("leaker");
+    member("a").until(() -> leaker.test(create.apply("first")), Boolean::booleanValue);
+
+    long admitted =
+        IntStream.range(0, 400).filter(i -> leaker.test(create.apply("leak" + i))).count();
+
+    assertThat(admitted).isBetween(40L, 300L);
+    assertThat(clientOn("other").test(create.apply("wanted"))).isTrue();
+    assertThat(leaker.test(create.apply("one more"))).isFalse();
+    assertThat(leaker.test(create.apply("first"))).isTrue();
+  }
+
+  private static OffsetCommitRequestData commitOf(String group) {
+    var topic =
+        new OffsetCommitRequestTopic()
+            .setName("t")
+            .setPartitions(List.of(new OffsetCommitRequestPartition()));
+    return new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(topic));
+  }
+
+  /** Returns whether a call from a new host to broker 1 succeeds. */
+  private Predicate<TransactionRequests.Call> clientOn(String host) {
+    SimShard shard = cluster.cluster().newMachine(host).newShard("client");
+    var peer =
+        new PeerConnection(new VirtualDialer(shard), shard.timers(), "app", "n1", ClusterNode.PORT);
+    return call -> {
+      List<Boolean> result = new ArrayList<>();
+      var handler =
+          new PeerConnection.ResponseHandler() {
+            @Override
+            public void onResponse(ApiMessage response) {
+              result.add(
+                  response instanceof OffsetCommitResponseData commit
+                      ? commit.topics().get(0).partitions().get(0).errorCode() == 0
+                      : TransactionRequests.errorOf(response) == Errors.NONE);
+            }
+
+            @Override
+            public void onFailed(PeerConnection.Failure failure) {
+              throw new AssertionError(failure);
+            }
+          };
+      shard.execute(
+          () -> peer.send(call.api(), (short) call.version(), call.data(), 10_000, handler));
+      cluster.await(() -> !result.isEmpty());
+      return result.get(0);
+    };
+  }
+
+  @Test
+  void aGroupWithMoreSessionsThanMembersLeavesSlotsForAnother() throws IOException {
+    start(1, Map.of("group.share.max.share.sessions", "10", "group.share.max.size", "2"));
+    produce(1);
+    AtomicInteger members = new AtomicInteger();
+    ShareClient other = memberOf("other", "t");
+
+    other.until(
+        () -> new ShareClient(cluster, "m" + members.incrementAndGet(), "t").fetch(1),
+        List.of("SHARE_SESSION_LIMIT_REACHED")::equals);
+
+    assertThat(other.fetch(1)).containsExactly("0-0#1");
   }
 
   /** With room for 32 share partitions, 1,310 offsets in flight and 128 KiB of sessions. */

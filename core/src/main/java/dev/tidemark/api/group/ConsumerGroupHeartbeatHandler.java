@@ -37,7 +37,7 @@ public final class ConsumerGroupHeartbeatHandler implements RequestHandler {
       return;
     }
     ConsumerGroupHeartbeatRequestData data = request.data(ConsumerGroupHeartbeatRequestData.class);
-    groups.checkCapacityFor(data.groupId());
+    groups.checkCapacityFor(data.groupId(), request.client().principalAndHost());
     if (data.subscribedTopicRegex() != null) {
       RegexLimit.check(data.subscribedTopicRegex())
           .checkTopics(view.image().topics().topicsByName().keySet());

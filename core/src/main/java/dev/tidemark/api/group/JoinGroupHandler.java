@@ -34,7 +34,8 @@ public final class JoinGroupHandler implements RequestHandler {
   @Override
   public void handle(Request request) {
     groups.checkStorable(request.sizeInBytes());
-    groups.checkCapacityFor(request.data(JoinGroupRequestData.class).groupId());
+    groups.checkCapacityFor(
+        request.data(JoinGroupRequestData.class).groupId(), request.client().principalAndHost());
     checkMemberId(request);
     short version = request.version();
     GroupResponder.whenDone(

@@ -31,7 +31,7 @@ public final class OffsetCommitHandler implements RequestHandler {
   @Override
   public void handle(Request request) {
     OffsetCommitRequestData data = request.data(OffsetCommitRequestData.class);
-    groups.checkCapacityFor(data.groupId());
+    groups.checkCapacityFor(data.groupId(), request.client().principalAndHost());
     boolean byId = OffsetCommitResponse.useTopicIds(request.version());
     OffsetCommitResponse.Builder response = OffsetCommitResponse.newBuilder(byId);
     List<OffsetCommitRequestTopic> known = new ArrayList<>();

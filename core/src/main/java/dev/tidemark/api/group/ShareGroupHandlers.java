@@ -57,7 +57,7 @@ public final class ShareGroupHandlers {
     if (data.memberId().isEmpty() || data.memberId().length() > MAX_MEMBER_ID_LENGTH) {
       throw new InvalidRequestException("Invalid member id in the request.");
     }
-    groups.checkCapacityFor(data.groupId());
+    groups.checkCapacityFor(data.groupId(), request.client().principalAndHost());
     groups.checkStorable(request.sizeInBytes());
     GroupResponder.whenDone(
         request, groups.coordinator().shareGroupHeartbeat(request.context(), data));
@@ -123,7 +123,7 @@ public final class ShareGroupHandlers {
   public void alterOffsets(Request request) {
     requireEnabled(view.image());
     AlterShareGroupOffsetsRequestData data = request.data(AlterShareGroupOffsetsRequestData.class);
-    groups.checkCapacityFor(data.groupId());
+    groups.checkCapacityFor(data.groupId(), request.client().principalAndHost());
     for (var topic : data.topics()) {
       if (topic.partitions().stream()
           .anyMatch(one -> one.partitionIndex() < 0 || one.startOffset() < -1)) {

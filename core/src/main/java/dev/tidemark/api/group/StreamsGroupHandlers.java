@@ -68,7 +68,7 @@ public final class StreamsGroupHandlers {
               .setErrorMessage(problem));
       return;
     }
-    groups.checkCapacityFor(data.groupId());
+    groups.checkCapacityFor(data.groupId(), request.client().principalAndHost());
     if (data.memberEpoch() == 0) {
       groups.checkStorable(request.sizeInBytes());
     }

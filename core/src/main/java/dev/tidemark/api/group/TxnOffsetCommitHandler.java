@@ -33,7 +33,7 @@ public final class TxnOffsetCommitHandler implements RequestHandler {
   @Override
   public void handle(Request request) {
     TxnOffsetCommitRequestData data = request.data(TxnOffsetCommitRequestData.class);
-    groups.checkCapacityFor(data.groupId());
+    groups.checkCapacityFor(data.groupId(), request.client().principalAndHost());
     boolean byId = TxnOffsetCommitResponse.useTopicIds(request.version());
     TxnOffsetCommitResponse.Builder response = TxnOffsetCommitResponse.newBuilder(byId);
     List<TxnOffsetCommitRequestTopic> known =

@@ -31,6 +31,8 @@ public final class ShareSessions {
   private final MetadataView view;
   private final Function<String, ShareSettings> settings;
   private final int maxSessions;
+  private final int maxMembers;
+  private final Map<String, Integer> countsByGroup = new HashMap<>();
   private final GroupBudget bytes;
   private final Map<Member, ShareSession> sessions = new HashMap<>();
   private final Map<String, Set<ShareSession>> byConnection = new HashMap<>();
@@ -40,11 +42,13 @@ public final class ShareSessions {
       MetadataView view,
       Function<String, ShareSettings> settings,
       int maxSessions,
+      int maxMembers,
       long maxBytes) {
     this.settings = settings;
     this.shards = shards;
     this.view = view;
     this.maxSessions = maxSessions;
+    this.maxMembers = maxMembers;
     this.bytes = new GroupBudget(maxBytes);
   }
 
@@ -58,11 +62,7 @@ public final class ShareSessions {
           .forEach(one -> leave(member, one));
     }
     try {
-      if (sessions.size() >= maxSessions) {
-        throw limitReached(
-            "The broker has %d share sessions. Raise group.share.max.share.sessions."
-                .formatted(maxSessions));
-      }
+      checkSlots(member.group());
       checkCapacity(member, partitions.size(), bytesOf(member, partitions.size()));
     } catch (ShareSessionLimitReachedException e) {
       if (old != null) {
@@ -73,6 +73,7 @@ public final class ShareSessions {
     ShareSession session = new ShareSession(member, connectionId);
     partitions.forEach(session::add);
     sessions.put(member, session);
+    countsByGroup.merge(member.group(), 1, Integer::sum);
     byConnection.computeIfAbsent(connectionId, id -> new LinkedHashSet<>()).add(session);
     bytes.add(session.member().group(), bytesOf(member, partitions.size()));
     return session;
@@ -109,6 +110,21 @@ public final class ShareSessions {
     }
   }
 
+  /** A session needs no membership, so a group can have more sessions than it may have members. */
+  private void checkSlots(String group) {
+    if (sessions.size() >= maxSessions) {
+      throw limitReached(
+          "The broker has %d share sessions. Raise group.share.max.share.sessions."
+              .formatted(maxSessions));
+    }
+    int held = countsByGroup.getOrDefault(group, 0);
+    if (held >= Math.max(maxMembers, maxSessions - sessions.size())) {
+      throw limitReached(
+          "The group has %d share sessions, and the rest are kept for other groups. Close unused consumers, or raise group.share.max.share.sessions."
+              .formatted(held));
+    }
+  }
+
   private void checkCapacity(Member member, int partitions, long addedBytes) {
     if (partitions > MAX_PARTITIONS) {
       throw limitReached(
@@ -142,6 +158,8 @@ public final class ShareSessions {
 
   private void remove(ShareSession session) {
     if (sessions.remove(session.member(), session)) {
+      countsByGroup.computeIfPresent(
+          session.member().group(), (group, count) -> count == 1 ? null : count - 1);
       byConnection.computeIfPresent(
           session.connectionId(), (id, all) -> all.remove(session) && all.isEmpty() ? null : all);
       bytes.add(session.member().group(), -bytesOf(session.member(), session.partitions().size()));

@@ -28,7 +28,8 @@ public final class InitProducerIdHandler implements RequestHandler {
     if (isIncomplete(data)) {
       respond(request, TransactionCoordinator.Result.failed(Errors.INVALID_REQUEST));
     } else if (data.transactionalId() != null) {
-      coordinator.initProducerId(data, result -> respond(request, result));
+      coordinator.initProducerId(
+          data, request.client().principalAndHost(), result -> respond(request, result));
     } else {
       producerIds.next(
           Reply.of(

@@ -1,6 +1,7 @@
 package dev.tidemark.api.transaction;
 
 import dev.tidemark.env.Probe;
+import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.network.Request;
@@ -18,6 +19,7 @@ import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMar
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarkerTopic;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.WriteTxnMarkersResponse;
+import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 
 /**
@@ -26,10 +28,12 @@ import org.apache.kafka.metadata.BrokerRegistration;
  */
 public final class WriteTxnMarkersHandler implements RequestHandler {
   /**
-   * The response is sent after at most this long, so that one stalled partition does not hold up
-   * the coordinator's other markers.
+   * A coordinator gets its response after at most this long, and asks again for the unfinished
+   * markers. A stalled partition would otherwise hold up its other markers.
    */
-  private static final long TIMEOUT_MS = 5_000;
+  private static final long COORDINATOR_TIMEOUT_MS = 200;
+
+  private static final long OPERATOR_TIMEOUT_MS = 5_000;
 
   /**
    * The most markers per request, since each is an append on the data shard. A coordinator sends at
@@ -40,12 +44,14 @@ public final class WriteTxnMarkersHandler implements RequestHandler {
   private final MarkerWriter writer;
   private final MetadataView view;
   private final Timers timers;
+  private final PendingMarkers pending;
   private final Map<Integer, MarkerSequences> sequences = new HashMap<>();
 
-  public WriteTxnMarkersHandler(MarkerWriter writer, MetadataView view, Timers timers) {
+  public WriteTxnMarkersHandler(MarkerWriter writer, MetadataView view, Shard shard) {
     this.writer = writer;
     this.view = view;
-    this.timers = timers;
+    this.timers = shard.timers();
+    this.pending = new PendingMarkers(writer::write, shard.clock());
   }
 
   @Override
@@ -69,7 +75,7 @@ public final class WriteTxnMarkersHandler implements RequestHandler {
       request.fail(Errors.STALE_BROKER_EPOCH.exception());
       return;
     }
-    Response response = new Response(request);
+    Response response = new Response(request, sender != null);
     for (WritableTxnMarker marker : data.markers()) {
       for (WritableTxnMarkerTopic topic : marker.topics()) {
         for (int index : topic.partitionIndexes()) {
@@ -103,12 +109,17 @@ public final class WriteTxnMarkersHandler implements RequestHandler {
   private final class Response {
     private final Request request;
     private final Map<Long, Map<TopicPartition, Errors>> results = new LinkedHashMap<>();
-    private final Timers.Timer timeout = timers.schedule(TIMEOUT_MS, this::send);
+    private final boolean isToCoordinator;
+    private final Timers.Timer timeout;
     private int remaining = 1; // one extra, until all writes have started
     private boolean sent;
 
-    Response(Request request) {
+    Response(Request request, boolean isToCoordinator) {
       this.request = request;
+      this.isToCoordinator = isToCoordinator;
+      this.timeout =
+          timers.schedule(
+              isToCoordinator ? COORDINATOR_TIMEOUT_MS : OPERATOR_TIMEOUT_MS, this::send);
     }
 
     void write(TransactionMarker marker) {
@@ -120,12 +131,25 @@ public final class WriteTxnMarkersHandler implements RequestHandler {
       }
       ofProducer.put(marker.partition(), Errors.REQUEST_TIMED_OUT);
       remaining++;
-      writer.write(
-          marker,
-          error -> {
-            ofProducer.put(marker.partition(), error);
-            countDown();
-          });
+      PendingMarkers.Receiver receiver =
+          new PendingMarkers.Receiver() {
+            @Override
+            public boolean isWaiting() {
+              return !sent;
+            }
+
+            @Override
+            public void accept(Errors result) {
+              ofProducer.put(marker.partition(), result);
+              countDown();
+            }
+          };
+      TopicImage topic = view.image().topics().getTopic(marker.partition().topic());
+      if (isToCoordinator && topic != null) {
+        pending.write(topic.id(), marker, receiver);
+      } else {
+        writer.write(marker, receiver::accept);
+      }
     }
 
     void countDown() {

@@ -1,0 +1,42 @@
+package dev.tidemark.quota;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class ClientBudgetTest {
+  private final ClientBudget budget = new ClientBudget(720_000);
+
+  private int fill(String client) {
+    int count = 0;
+    while (budget.admit(client + count, client)) {
+      budget.add(client + count++, 100);
+    }
+    return count;
+  }
+
+  @Test
+  void eachClientTakesANinthOfTheRemainingReserve() {
+    assertThat(fill("a")).isEqualTo(7_200 + 100);
+    assertThat(fill("b")).isEqualTo(89);
+  }
+
+  @Test
+  void noNumberOfClientsExceedsTheReserve() {
+    assertThat(IntStream.range(0, 1_000).map(i -> fill(i + "-")).sum()).isEqualTo(8_100);
+  }
+
+  @Test
+  void aClientIsChargedForWhatItsIdsHoldNow() {
+    budget.add("loaded", 720_000);
+    assertThat(budget.admit("g", "a")).isTrue();
+    budget.add("g", 100);
+    budget.add("g", 20_000);
+    assertThat(budget.admit("h", "a")).isFalse();
+
+    budget.add("g", -20_100);
+
+    assertThat(fill("a")).isEqualTo(100);
+  }
+}
