@@ -40,7 +40,8 @@ final class Bystanders implements AutoCloseable {
     this.via = firstLeader;
     this.topic = cluster.topics().create(leaders, firstLeader, Map.of());
     cluster.topics().awaitIsr(topic.partitions(), via, cluster.size());
-    for (TopicPartition partition : topic.partitions()) {
+    for (int i = 0; i < leaders; i++) {
+      TopicPartition partition = new TopicPartition(topic.name(), i);
       add("writes", Call.write(partition, -1), leaderOf(partition));
       add("writes", Call.write(partition, 1), leaderOf(partition));
     }

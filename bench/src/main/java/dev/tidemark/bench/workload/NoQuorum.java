@@ -26,7 +26,7 @@ final class NoQuorum extends Workload {
         """
         Three brokers and three dedicated controllers, of which the active one and another get
         `kill -9` and stay down for 120 s. Two loads at full speed take turns of 1 s: unbatched
-        writes to one partition, and on Tidemark four `linearizable` HTTP readers at a leader. The
+        writes to one partition, and on Tidemark four `linearizable` HTTP readers at a leader. They warm the nodes up for 70 s first. The
         rates are from the last five turns of the outage, and of the 20 s after it.
         """
             + Bystanders.METHOD
@@ -39,7 +39,7 @@ final class NoQuorum extends Workload {
     try (Bystanders clients = new Bystanders(trial, cluster, 1, cluster.size())) {
       clients.addConsumers();
       Loads warmed = Loads.create(trial);
-      warmed.run(6);
+      warmed.run(70);
       int active = cluster.quorum().awaitAllVoters();
       List<Integer> victims = List.of(active, cluster.quorum().voterBut(active));
       clients.watch(

@@ -43,7 +43,12 @@ final class SlowMetadata extends Workload {
               syncs.setDelayMs(delayMs);
               requireDelay(clients.topic(), delayMs);
               trial.observe(cluster, 6);
-              victim.set(cluster.quorum().awaitAllVoters()); // the slowdown may have moved it
+              // The slowdown may itself have caused an election.
+              if (awaitController(cluster, 0) <= ELECTION_LIMIT_SECONDS) {
+                victim.set(cluster.quorum().awaitAllVoters());
+              } else {
+                trial.note(title + ": there was **no controller** even before the signal.");
+              }
               clients.leaveOut(victim.get());
               replaceController(trial, cluster, victim.get(), title);
               return trial.observe(cluster, 6);
@@ -68,16 +73,24 @@ final class SlowMetadata extends Workload {
   private static void replaceController(Trial trial, Cluster cluster, int victim, String title)
       throws Exception {
     cluster.terminate(victim);
+    double seconds = awaitController(cluster, victim);
+    trial.record(title + ", until the next controller, s", seconds);
+    if (seconds > ELECTION_LIMIT_SECONDS) {
+      trial.note(title + ": there was still **no controller** when the wait ended.");
+    }
+  }
+
+  /**
+   * Returns how many seconds passed until a node other than {@code excluded} was active, or the
+   * wait ended.
+   */
+  private static double awaitController(Cluster cluster, int excluded) throws Exception {
     long startNs = System.nanoTime();
     cluster.await(
         "an active controller",
         () ->
             Trial.secondsSince(startNs) > ELECTION_LIMIT_SECONDS
-                || cluster.quorum().hasLeaderBut(victim));
-    double seconds = Trial.secondsSince(startNs);
-    trial.record(title + ", until the next controller, s", seconds);
-    if (seconds > ELECTION_LIMIT_SECONDS) {
-      trial.note(title + ": there was still **no controller** when the wait ended.");
-    }
+                || cluster.quorum().hasLeaderBut(excluded));
+    return Trial.secondsSince(startNs);
   }
 }
