@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.common.message.AddRaftVoterRequestData;
 import org.apache.kafka.common.message.AddRaftVoterResponseData;
+import org.apache.kafka.common.message.EndQuorumEpochResponseData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchSnapshotResponseData;
 import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
@@ -154,5 +155,13 @@ final class RaftApis {
           "Cannot remove voter %d with directory id %s: it is not a voter, or is the only one."
               .formatted(remove.voterId(), remove.voterDirectoryId()));
     }
+  }
+
+  /** Whether this is a successful response to EndQuorumEpoch. */
+  static boolean acceptsResignation(ApiMessage response) {
+    return response instanceof EndQuorumEpochResponseData ended
+        && ended.topics().stream()
+            .flatMap(topic -> topic.partitions().stream())
+            .anyMatch(one -> one.errorCode() == Errors.NONE.code());
   }
 }

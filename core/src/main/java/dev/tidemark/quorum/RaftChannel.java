@@ -45,6 +45,14 @@ final class RaftChannel implements NetworkChannel {
   /** A Fetch response is overdue this long after the peer should have sent it. */
   private static final long OVERDUE_MS = 200;
 
+  /**
+   * After this many futile requests in a row, retries slow down, or they would take the CPU from
+   * clients.
+   */
+  private static final int MAX_FAST_RETRIES = 200;
+
+  private static final long SLOW_RETRY_MS = 200;
+
   private final Dialer dialer;
   private final Timers timers;
   private final Clock clock;
@@ -68,6 +76,7 @@ final class RaftChannel implements NetworkChannel {
   private BooleanSupplier withholdsPreVotes = () -> false;
   private int refusedEpoch = -1;
   private int correlationId;
+  private long futileRequests;
 
   RaftChannel(
       Dialer dialer,
@@ -276,8 +285,11 @@ final class RaftChannel implements NetworkChannel {
       if (isDropped.test(response)) {
         complete(RaftUtil.errorResponse(api, Errors.BROKER_NOT_AVAILABLE));
       } else if (RaftApis.isErrorWithoutNewLeader(response, knownLeader.get())) {
-        var unused = timers.schedule(retryMs, () -> complete(response));
+        long backoffMs =
+            ++futileRequests > MAX_FAST_RETRIES ? Math.max(retryMs, SLOW_RETRY_MS) : retryMs;
+        var unused = timers.schedule(backoffMs, () -> complete(response));
       } else {
+        futileRequests = 0;
         complete(response);
       }
     }
@@ -308,6 +320,8 @@ final class RaftChannel implements NetworkChannel {
           && isBeyondBootstrapServers()) {
         search(fetch, 0);
         var unused = timers.schedule(OVERDUE_MS, () -> complete(error));
+      } else if (failure == PeerConnection.Failure.REFUSED && ++futileRequests > MAX_FAST_RETRIES) {
+        var unused = timers.schedule(SLOW_RETRY_MS, () -> complete(error));
       } else {
         complete(error);
       }

@@ -169,6 +169,10 @@ final class RaftNode {
             .count();
     long delayMs =
         2L * config.timeouts().retryBackoffMs() + ahead * config.timeouts().electionTimeoutMs() / 2;
+    suspectLeaderFor(delayMs);
+  }
+
+  private void suspectLeaderFor(long delayMs) {
     try {
       SeededRaftClient.suspectLeader(client, time.milliseconds(), delayMs);
     } catch (UncheckedIOException e) {
@@ -418,6 +422,12 @@ final class RaftNode {
                     standalone.sign(response.data(), version);
                     RaftApis.stabilizeErrorMessage(request, response.data());
                     outbox.response(number, () -> onResponse.accept(response.data()));
+                    if (RaftApis.acceptsResignation(response.data())) {
+                      // Raft would reject the successor's pre-vote, and the old leader may be too
+                      // busy closing to grant it.
+                      outbox.event(
+                          () -> suspectLeaderFor(config.timeouts().electionBackoffMaxMs() / 2));
+                    }
                   } else {
                     Errors error = Errors.forException(failure);
                     outbox.response(

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -112,6 +114,39 @@ class SlowQuorumTest {
 
       assertThat(watched.msUntilReplaced(lost)).isLessThan(500);
     }
+  }
+
+  @Test
+  void aResignedLeaderIsReplacedAtOnceEvenIfItNoLongerVotes() throws IOException {
+    WatchedCluster watched = new WatchedCluster(1, true);
+    ClusterNode lost = watched.active();
+    for (ClusterNode voter : watched.voters()) {
+      watched.cluster.network.distance(voter.host(), lost.host(), 40);
+    }
+    lost.stop();
+    var unused = watched.msUntil(() -> !lost.leadsQuorum());
+    lost.machine().freeze();
+
+    assertThat(watched.msUntil(() -> watched.voters().stream().anyMatch(ClusterNode::leadsQuorum)))
+        .isLessThan(300);
+  }
+
+  @Test
+  void nodesPollSlowlyDuringALongOutageAndElectSoonAfterIt() throws IOException {
+    WatchedCluster watched = new WatchedCluster(1, true);
+    List<ClusterNode> lost = watched.voters().subList(0, 2);
+    lost.forEach(ClusterNode::kill);
+    watched.runForMs(10_000);
+    AtomicInteger fetches = new AtomicInteger();
+    watched.cluster.tap(frame -> fetches.addAndGet(frame.isRequest(ApiKeys.FETCH) ? 1 : 0));
+
+    watched.runForMs(10_000);
+
+    assertThat(fetches).hasValueLessThan(300);
+    lost.get(0).start();
+    assertThat(watched.msUntilNextController()).isLessThan(2_500);
+    watched.runForMs(5_000);
+    assertThat(watched.fenced).isEmpty();
   }
 
   @Test
