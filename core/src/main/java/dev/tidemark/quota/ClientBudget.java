@@ -23,6 +23,7 @@ public final class ClientBudget {
   private final Map<String, Holding> inReserve = new HashMap<>(); // by id
   private final Map<String, Long> bytesByClient = new HashMap<>();
   private long usedBytes;
+  private long reservedBytes;
 
   public ClientBudget(long limitBytes) {
     this.limitBytes = limitBytes;
@@ -35,10 +36,17 @@ public final class ClientBudget {
   /** Returns whether the client may create an id that does not exist yet. */
   public boolean admit(String id, String client) {
     if (usedBytes < limitBytes) {
+      if (reservedBytes != 0) { // the shortage is over
+        inReserve.clear();
+        bytesByClient.clear();
+        reservedBytes = 0;
+      }
       return true;
     }
-    long freeBytes = limitBytes / FRACTION - (usedBytes - limitBytes);
-    if (FRACTION * bytesByClient.getOrDefault(client, 0L) >= freeBytes) {
+    // The ids that a failover brings must not take the reserve, but they do take heap.
+    long freeBytes = limitBytes / FRACTION - reservedBytes;
+    if (usedBytes / 2 >= limitBytes
+        || FRACTION * bytesByClient.getOrDefault(client, 0L) >= freeBytes) {
       return false;
     }
     admittedClients.put(id, client);
@@ -57,6 +65,7 @@ public final class ClientBudget {
     }
     Holding old = inReserve.remove(id);
     if (old != null) {
+      reservedBytes += bytes;
       bytesByClient.merge(old.client, bytes, Long::sum);
       bytesByClient.remove(old.client, 0L);
       if (old.bytes + bytes > 0) {

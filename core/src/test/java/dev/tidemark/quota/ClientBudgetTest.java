@@ -39,4 +39,13 @@ class ClientBudgetTest {
 
     assertThat(fill("a")).isEqualTo(100);
   }
+
+  @Test
+  void theIdsOfAFailedBrokerLeaveTheReserveFreeUpToTwiceTheLimit() {
+    budget.add("loaded", 1_080_000);
+    assertThat(fill("a")).isEqualTo(100);
+
+    budget.add("loaded", 360_000);
+    assertThat(fill("b")).isZero();
+  }
 }

@@ -198,6 +198,21 @@ class FairSharesTest extends ShareGroupFixture {
     assertThat(cluster.highWatermark(2, "a")).as("after an equal marker").isEqualTo(2);
   }
 
+  @Test
+  void aMarkerThatTakesLongToCommitIsAppendedOnce() throws IOException {
+    startFourBrokers();
+    cluster.create(Topic.TRANSACTION_STATE_TOPIC_NAME, List.of(1));
+    TransactionRequests slow = transactionIn("a", STALLED);
+    hold("a", FetchHold.HELD);
+
+    assertThat(call(slow, slow.end(true))).isEqualTo(Errors.NONE);
+    cluster.await(() -> cluster.highWatermark(2, "a") > 0);
+    cluster.runForMs(1_000);
+
+    assertThat(call(slow, slow.addPartition(0))).isEqualTo(Errors.NONE);
+    assertThat(cluster.endOffset(2, "a")).isOne();
+  }
+
   private void hold(String topic, FetchHold hold) {
     var follower = (PartitionFollower) cluster.broker(3).insight().replica(topic, 0);
     cluster.broker(3).dataShards().get(0).execute(() -> follower.hold(hold));

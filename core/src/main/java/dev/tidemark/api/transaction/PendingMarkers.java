@@ -20,8 +20,14 @@ import org.apache.kafka.common.protocol.Errors;
  * transaction cannot start.
  */
 final class PendingMarkers {
-  /** After this time a retry appends the marker again, which does no harm. */
-  private static final long KEEP_MS = 6_000;
+  /**
+   * After this time a retry appends the marker again. By default, a stalled follower has left the
+   * ISR by then.
+   */
+  private static final long KEEP_MS = 60_000;
+
+  /** A coordinator that still needs the result retries sooner. */
+  private static final long KEEP_RESULT_MS = 2_000;
 
   /** A response that has room for the result of a marker. */
   interface Receiver {
@@ -38,6 +44,7 @@ final class PendingMarkers {
     private final long startMs;
     private Receiver receiver;
     private boolean isCommitted;
+    private long committedMs;
 
     Write(long startMs, Receiver receiver) {
       this.startMs = startMs;
@@ -62,10 +69,9 @@ final class PendingMarkers {
     removeExpired();
     Key key = new Key(topicId, marker);
     Write earlier = writes.get(key);
-    if (earlier == null) {
-      Write write = new Write(clock.monotonicMs(), receiver);
-      writes.put(key, write);
-      writer.accept(marker, result -> onResult(key, write, result));
+    if (earlier == null
+        || (earlier.isCommitted && clock.monotonicMs() - earlier.committedMs > KEEP_RESULT_MS)) {
+      start(key, receiver);
     } else {
       Probe.TXN_MARKER_AWAITED_AGAIN.reached();
       earlier.receiver = receiver;
@@ -75,9 +81,22 @@ final class PendingMarkers {
     }
   }
 
+  private void start(Key key, Receiver receiver) {
+    Write write = new Write(clock.monotonicMs(), receiver);
+    writes.remove(key);
+    writes.put(key, write);
+    try {
+      writer.accept(key.marker, result -> onResult(key, write, result));
+    } catch (RuntimeException e) {
+      writes.remove(key, write); // no result will come for a retry to wait for
+      throw e;
+    }
+  }
+
   private void onResult(Key key, Write write, Errors result) {
     if (result == Errors.NONE && !write.receiver.isWaiting()) {
       write.isCommitted = true;
+      write.committedMs = clock.monotonicMs();
     } else {
       writes.remove(key, write);
       write.receiver.accept(result);
