@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class FollowerAudit {
   private static final long INITIAL_BACKOFF_MS = 250;
   private static final long MAX_BACKOFF_MS = 15_000;
+  private static final long COPY_WAIT_MS = 1_000;
 
   /** The reason for an audit, which determines its range and throttling. */
   enum Purpose {
@@ -58,7 +59,7 @@ final class FollowerAudit {
     /** Withdraws the leader and {@code peers} from the ISR and ELR. */
     void withdraw(LogId id, int leaderEpoch, List<Integer> peers);
 
-    /** See {@link MissingRecords}. */
+    /** See {@link HigherStart#INCOMPLETE}. */
     boolean lacksRecords(PartitionLeader leader, FollowerProof follower);
 
     void onMarksChanged(LogId id);
@@ -86,12 +87,23 @@ final class FollowerAudit {
   void start() {
     if (!leader.isCurrent(follower) || !owner.lacksRecords(leader, follower)) {
       compare();
-    } else if (leader.followerProofs().stream()
-        .allMatch(one -> leader.followerStartOffset(one.brokerId()) >= 0)) {
+    } else if (mayCopyAgain()) {
       copyAgain();
     } else {
-      retry(this::start); // another follower may yet confirm the higher start
+      backoffMs = COPY_WAIT_MS;
+      retry(this::start);
     }
+  }
+
+  /**
+   * Waits for in-sync followers that may confirm the higher start, and for a replica that min ISR
+   * would need.
+   */
+  private boolean mayCopyAgain() {
+    List<FollowerProof> all = leader.followerProofs();
+    return all.stream()
+            .noneMatch(one -> isInSync(one) && leader.followerStartOffset(one.brokerId()) < 0)
+        && !(isInSync(follower) && leader.isAtMinIsr() && leader.isUnderReplicated());
   }
 
   /**

@@ -74,7 +74,7 @@ public final class FollowerCalls {
       return; // the leader retries, and the local metadata will have caught up by then
     }
     LOG.error(
-        "[Partition {}] A majority of the replicas has different records from offset {} on. This replica keeps its own as a lost tail and copies theirs",
+        "[Partition {}] A majority of the replicas has different records from offset {} on, or the leader has records that this replica deleted too early. This replica keeps its own as a lost tail and copies theirs",
         id,
         offset);
     try {

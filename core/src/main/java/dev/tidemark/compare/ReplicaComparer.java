@@ -16,6 +16,7 @@ import dev.tidemark.replica.FollowerProof;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.ReplicaRepairs;
+import dev.tidemark.replica.ReplicaRetention;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -122,9 +123,9 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
       if (!follower.isComparable() || !leader.inSyncReplicas().contains(follower.brokerId())) {
         continue;
       }
+      onHigherStart(leader, follower);
       if (Math.min(follower.unprovenOffset(), leader.marks().verifiedOffset())
-              < leader.lastStableOffset()
-          || owner.lacksRecords(leader, follower)) {
+          < leader.lastStableOffset()) {
         audit(leader, follower, Purpose.RECENT);
       }
       if (follower.fullPassDueMs() == Long.MIN_VALUE) {
@@ -146,10 +147,23 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
 
   @Override
   public void onHigherStart(PartitionLeader leader, FollowerProof follower) {
-    if (intervalMs > 0 && follower.isComparable() && owner.lacksRecords(leader, follower)) {
+    HigherStart reason = higherStartOf(leader, follower);
+    if (reason == HigherStart.INCOMPLETE && intervalMs > 0 && follower.isComparable()) {
       follower.transitionToDifferent(leader.log().logStartOffset());
       audit(leader, follower, Purpose.JOIN);
+    } else if (reason == HigherStart.EXPIRED && partitions.mayServe()) {
+      // Otherwise a longer retention would later make the follower look incomplete.
+      long offset = leader.followerStartOffset(follower.brokerId());
+      context.shard().execute(() -> ReplicaRetention.expireBelow(leader, offset));
     }
+  }
+
+  private HigherStart higherStartOf(PartitionLeader leader, FollowerProof follower) {
+    return HigherStart.of(
+        follower.brokerId(),
+        leader,
+        context.view().image(),
+        context.shard().inApplicationTime().clock());
   }
 
   /** An audit may end immediately and call the leader, so it starts in its own event. */
@@ -256,8 +270,7 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
 
     @Override
     public boolean lacksRecords(PartitionLeader leader, FollowerProof follower) {
-      return MissingRecords.areMissingOn(
-          follower.brokerId(), leader, context.view().image(), shard().inApplicationTime().clock());
+      return higherStartOf(leader, follower) == HigherStart.INCOMPLETE;
     }
 
     @Override

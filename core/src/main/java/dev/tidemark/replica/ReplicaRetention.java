@@ -33,6 +33,20 @@ public final class ReplicaRetention {
     }
   }
 
+  /**
+   * Raises the log start offset past expired records, also inside a segment, if they are committed.
+   */
+  public static void expireBelow(PartitionLeader leader, long offset) {
+    if (!leader.isStopped() && offset <= leader.highWatermark()) {
+      run(
+          leader,
+          () -> {
+            leader.deleteRecordsBelow(offset);
+            return 0;
+          });
+    }
+  }
+
   /** Deletes the segments below the log start offset that end at or below {@code endOffset}. */
   static void deleteBelowStart(PartitionReplica replica, long endOffset) {
     if (replica.isStopped()) {

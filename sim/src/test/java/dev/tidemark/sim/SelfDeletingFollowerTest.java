@@ -8,10 +8,12 @@ import dev.tidemark.log.PartitionLog;
 import java.io.IOException;
 import java.util.List;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -70,8 +72,7 @@ class SelfDeletingFollowerTest {
     if (isWritten) {
       write("b", 0);
     } else {
-      cluster.broker(2).stop();
-      cluster.await(() -> !cluster.broker(2).isRunning());
+      stop(2);
       cluster.broker(2).start();
     }
     cluster.runForMs(10_000);
@@ -95,8 +96,57 @@ class SelfDeletingFollowerTest {
     write("b", 0);
     cluster.runForMs(120_000);
 
-    assertThat(log(1).logStartOffset()).isZero();
+    assertThat(log(1).logStartOffset()).isOne();
     assertThat(log(2).logStartOffset()).isOne();
     assertThat(cluster.state("t").partitionEpoch).isEqualTo(partitionEpoch);
+  }
+
+  @Test
+  void raisingRetentionAfterAFollowerDeletedFirstCopiesNothing() throws IOException {
+    start(List.of(1, 2, 3), "retention.ms", String.valueOf(HOUR_MS));
+    write("a", 2 * HOUR_MS);
+    deleteAllOn(2);
+    write("b", 0);
+    int partitionEpoch = cluster.state("t").partitionEpoch;
+
+    cluster.configure(ConfigResource.Type.TOPIC, "t", "retention.ms", String.valueOf(9 * HOUR_MS));
+    cluster.runForMs(120_000);
+
+    assertThat(cluster.state("t").partitionEpoch).isEqualTo(partitionEpoch);
+  }
+
+  @Test
+  void oneThatMinIsrNeedsStaysUntilAnotherReplicaIsBack() throws IOException {
+    start(List.of(1, 2, 3), "min.insync.replicas", "2");
+    write("a", 0);
+    stop(3);
+    deleteAllOn(2);
+    write("b", 0);
+    cluster.runForMs(20_000);
+    assertThat(log(2).logStartOffset()).isOne();
+
+    cluster.broker(3).start();
+    cluster.runForMs(5_000);
+
+    assertThat(log(2).logStartOffset()).isZero();
+  }
+
+  @Test
+  void oneThatMinIsrDoesNotNeedIsCopiedWhileAnotherIsDown() throws IOException {
+    start(List.of(1, 2, 3), "retention.ms", "-1", "min.insync.replicas", "1");
+    write("a", 0);
+    stop(3);
+    deleteAllOn(2);
+    stop(2);
+
+    cluster.broker(2).start();
+    cluster.runForMs(10_000);
+
+    assertThat(log(2).logStartOffset()).isZero();
+  }
+
+  private void stop(int broker) {
+    cluster.broker(broker).stop();
+    cluster.await(() -> !cluster.broker(broker).isRunning());
   }
 }
