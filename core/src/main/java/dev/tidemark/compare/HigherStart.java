@@ -37,16 +37,17 @@ enum HigherStart {
         || ClusterFeatures.hasReplicaRounds(image) // that level needs 0.3.0 on all brokers
         || leader.isStopped()
         || leader.link().isMirror()
-        || !log.config().delete()
-        || clock.expiryMs() == 0) {
+        || !log.config().delete()) {
       return NONE;
     }
     try {
+      // Deleting needs a confirmed clock. Under a controller of 0.2.0 that takes too long for the
+      // repair to wait.
       if (isExpiredBelow(log, startOffset, clock.expiryMs())) {
         return EXPIRED;
       }
       return isFromALeader(leader, followerId, startOffset)
-              || isExpiredBelow(log, startOffset, clock.expiryMs() + MARGIN_MS)
+              || isExpiredBelow(log, startOffset, clock.wallMs() + MARGIN_MS)
               || log.offsetForTimestamp(0, startOffset) == null
           ? NONE
           : INCOMPLETE;

@@ -8,6 +8,7 @@ import dev.tidemark.scrub.CheckField;
 import dev.tidemark.scrub.CheckQuery;
 import dev.tidemark.server.call.Caller;
 import dev.tidemark.server.diagnosis.Phrases;
+import dev.tidemark.server.survey.ClusterCalls;
 import dev.tidemark.server.survey.Survey;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -23,8 +24,13 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /**
  * Compares the replicas of one partition after another, at a limited read rate, and reports
@@ -32,6 +38,7 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public final class ClusterVerification {
   private static final int TIMEOUT_MS = 30_000;
+  private static final int LIST_OFFSETS_VERSION = 7;
   private static final long PROGRESS_NS = TimeUnit.SECONDS.toNanos(2);
 
   private final Caller caller;
@@ -116,13 +123,62 @@ public final class ClusterVerification {
         comparison.add(one);
       }
     }
+    findEarlyDeletions(partition, comparison);
     return comparison;
+  }
+
+  private void findEarlyDeletions(TopicPartition partition, ReplicaComparison comparison) {
+    Map<Integer, ReplicaStatus> all = replicas.getOrDefault(partition, Map.of());
+    int leaderId = Objects.requireNonNull(survey.partitions().get(partition)).leader();
+    ReplicaStatus leader = all.get(leaderId);
+    if (leader == null || leader.mirror() != null) {
+      return;
+    }
+    try {
+      for (var entry : all.entrySet()) {
+        long startOffset = entry.getValue().logStartOffset();
+        if (startOffset > leader.logStartOffset()) {
+          EarlyDeletion.firstMissing(
+                  survey.topicConfigs().getOrDefault(partition.topic(), Map.of()),
+                  startOffset,
+                  entry.getValue().sizeBytes(),
+                  System.currentTimeMillis(),
+                  timestampMs -> offsetFor(leaderId, partition, timestampMs))
+              .ifPresent(
+                  offset -> comparison.addEarlyDeletion(entry.getKey(), offset, startOffset));
+        }
+      }
+    } catch (IOException e) {
+      comparison.skip(leaderId, ClusterCalls.reason(e));
+    }
+  }
+
+  private long offsetFor(int leaderId, TopicPartition partition, long timestampMs)
+      throws IOException {
+    var wanted =
+        new ListOffsetsPartition()
+            .setPartitionIndex(partition.partition())
+            .setTimestamp(timestampMs);
+    var request =
+        new ListOffsetsRequestData()
+            .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
+            .setTopics(
+                List.of(
+                    new ListOffsetsTopic()
+                        .setName(partition.topic())
+                        .setPartitions(List.of(wanted))));
+    var response =
+        (ListOffsetsResponseData) call(survey.broker(leaderId), request, LIST_OFFSETS_VERSION);
+    var result = response.topics().get(0).partitions().get(0);
+    ClusterCalls.check("ListOffsets", result.errorCode(), null);
+    return result.offset();
   }
 
   private RangeCheck check(int brokerId, CheckQuery query)
       throws IOException, InterruptedException {
     long startNs = System.nanoTime();
-    ApiMessage response = call(survey.broker(brokerId), query);
+    ApiMessage response =
+        call(survey.broker(brokerId), CheckField.request(query), CheckField.VERSION);
     Errors error = Errors.forCode(((DescribeLogDirsResponseData) response).errorCode());
     if (error.exception() instanceof AuthorizationException) {
       deniedTopics.add(query.topic());
@@ -144,15 +200,10 @@ public final class ClusterVerification {
     return check;
   }
 
-  private ApiMessage call(Node broker, CheckQuery query) throws IOException {
+  private ApiMessage call(Node broker, ApiMessage request, int version) throws IOException {
     if (!unreachable.containsKey(broker.id())) {
       try {
-        return caller.call(
-            broker.host(),
-            broker.port(),
-            CheckField.request(query),
-            CheckField.VERSION,
-            TIMEOUT_MS);
+        return caller.call(broker.host(), broker.port(), request, version, TIMEOUT_MS);
       } catch (IOException e) {
         unreachable.put(broker.id(), Objects.toString(e.getMessage(), "connection closed"));
       }

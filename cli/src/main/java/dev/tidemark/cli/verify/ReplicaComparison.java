@@ -92,6 +92,17 @@ public final class ReplicaComparison {
     }
   }
 
+  /** Records that a replica has deleted records that retention keeps. The end is exclusive. */
+  void addEarlyDeletion(int brokerId, long from, long to) {
+    report(
+        new Problem(
+            Status.DIFFERENT,
+            List.of(brokerId),
+            from,
+            to,
+            "deleted before retention; check this broker's clock, and replace the replica before it leads"));
+  }
+
   /** Blocks until all windows are compared. */
   public PartitionVerdict run() throws InterruptedException {
     long offset = startOffset;

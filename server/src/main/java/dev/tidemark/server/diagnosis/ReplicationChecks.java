@@ -132,7 +132,7 @@ final class ReplicationChecks {
               "replica-repaired",
               subject,
               difference.describe(),
-              "Consumers may have read the records that differed, which are kept as a lost tail.",
+              "Consumers may have read records that differed, which are kept as a lost tail. If the replica only lacked old records, check its broker's clock.",
               lostTails);
     };
   }

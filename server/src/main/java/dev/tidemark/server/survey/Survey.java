@@ -91,6 +91,8 @@ public record Survey(
             "follower.replication.throttled.replicas",
             "cleanup.policy",
             "segment.bytes",
+            "retention.ms",
+            "retention.bytes",
             "delete.retention.ms"));
     var configs =
         calls.configs(
