@@ -85,7 +85,9 @@ class WithoutQuorumTest {
     assertThat(overview().get("brokers").findValuesAsText("confirmed")).containsExactly("1", "1");
     assertThat(run("doctor").out())
         .startsWith("CRITICAL no-controller")
-        .contains("continue on 2 of 3 partitions", "confirm it: on 1 of 2 partitions");
+        .contains("continue on 2 of 3 partitions", "confirm it: on 1 of 2 partitions")
+        .contains("Stopped: single-0.", "Brokers look for them at 0@127.0.0.1:");
+    assertThat(overview().at("/partitions/0/name").asText()).isEqualTo("single-0");
     assertThat(run("contract").requireSuccess().out())
         .containsSubsequence(
             "pair: acks=all now waits for 2 replicas",

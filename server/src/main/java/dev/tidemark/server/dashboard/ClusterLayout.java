@@ -247,13 +247,14 @@ final class ClusterLayout {
   }
 
   /**
-   * Returns the partitions whose name contains {@code filter}: offline ones first, then
-   * under-replicated or lagging ones, then the rest. Internal topics are omitted unless {@code
+   * Returns the partitions whose name contains {@code filter}: offline or unconfirmed ones first,
+   * then under-replicated or lagging ones, then the rest. Internal topics are omitted unless {@code
    * topic} or the filter selects them.
    *
    * @param topic empty for all topics
    */
-  List<Partition> matching(String topic, String filter, Set<String> lagging) {
+  List<Partition> matching(
+      String topic, String filter, Set<String> lagging, Set<String> unconfirmed) {
     List<Partition> first = new ArrayList<>();
     List<Partition> second = new ArrayList<>();
     List<Partition> rest = new ArrayList<>();
@@ -264,7 +265,8 @@ final class ClusterLayout {
               ? !filter.isEmpty() || !Topic.isInternal(one.topic())
               : one.topic().equals(topic);
       if (selected && one.name().contains(filter)) {
-        (one.offline() ? first : troubled ? second : rest).add(one);
+        (one.offline() || unconfirmed.contains(one.name()) ? first : troubled ? second : rest)
+            .add(one);
       }
     }
     first.addAll(second);

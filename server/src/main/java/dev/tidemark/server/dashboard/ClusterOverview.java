@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.metadata.BrokerRegistration;
@@ -41,6 +42,7 @@ final class ClusterOverview {
 
   private final Map<Integer, Long> polledAtMs = new HashMap<>();
   private Set<String> lagging = Set.of();
+  private Set<String> unconfirmed = Set.of();
 
   record View(
       int brokerId,
@@ -89,7 +91,7 @@ final class ClusterOverview {
   View view(String topic, String filter, int requestedPage, int pageSize) {
     ClusterLayout layout = layouts.get().layout();
     Page<Partition> page =
-        Page.of(layout.matching(topic, filter, lagging), requestedPage, pageSize);
+        Page.of(layout.matching(topic, filter, lagging, unconfirmed), requestedPage, pageSize);
     List<Partition> shown = page.rows();
     List<TopicPartition> ids = shown.stream().map(Partition::id).toList();
     Map<Integer, Polled> polled =
@@ -100,6 +102,12 @@ final class ClusterOverview {
     lagging =
         snapshots.stream()
             .flatMap(one -> one.summary().lagging().stream())
+            .collect(Collectors.toSet());
+    unconfirmed =
+        snapshots.stream()
+            .filter(one -> !one.serving())
+            .flatMap(one -> Stream.ofNullable(one.unconfirmed()))
+            .flatMap(Set::stream)
             .collect(Collectors.toSet());
     return new View(
         local.config().nodeId(),

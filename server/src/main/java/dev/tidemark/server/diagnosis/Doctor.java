@@ -40,7 +40,7 @@ public final class Doctor {
     try {
       hanging = HangingTransaction.findAll(calls, survey);
     } catch (IOException e) {
-      unknown.add("Hanging transactions: " + ClusterCalls.reason(e) + ".");
+      unknown.add("Hanging transactions: " + ClusterCalls.reason(e).replaceFirst("\\.?$", "."));
     }
     return runChecks(survey, lostTails, hanging, unknown);
   }

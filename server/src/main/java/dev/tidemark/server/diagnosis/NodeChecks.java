@@ -78,17 +78,32 @@ final class NodeChecks {
             .map(Node::id)
             .filter(id -> !survey.reports().containsKey(id))
             .toList();
-    return Observation.of(
-            Severity.CRITICAL,
-            "no-controller",
-            "cluster",
-            serviceWithoutController(survey)
-                + (absent.isEmpty()
-                    ? ""
-                    : " There is no response from " + Phrases.brokers(absent) + "."),
-            "Start or restart controllers until a majority runs, and check the network between them.",
-            "tidemark broker list")
-        .proving(new Fault.NoController());
+    String problem =
+        serviceWithoutController(survey)
+            + (absent.isEmpty()
+                ? ""
+                : " There is no response from " + Phrases.brokers(absent) + ".");
+    String addresses =
+        survey.reports().values().stream()
+            .map(BrokerReport::controllerAddresses)
+            .filter(one -> !one.isBlank())
+            .findFirst()
+            .map(one -> " Brokers look for them at " + one + ".")
+            .orElse("");
+    List<TopicPartition> stopped =
+        survey.partitions().keySet().stream().filter(one -> !survey.isServed(one)).toList();
+    boolean isPartial = !stopped.isEmpty() && stopped.size() < survey.partitions().size();
+    Observation found =
+        Observation.of(
+                Severity.CRITICAL,
+                "no-controller",
+                "cluster",
+                isPartial ? problem + " Stopped: " + Phrases.firstAndCount(stopped) + "." : problem,
+                "Start or restart controllers until a majority runs, and check the network between them."
+                    + addresses,
+                "tidemark broker list")
+            .proving(new Fault.NoController());
+    return isPartial ? found.naming(stopped.get(0).topic(), problem) : found;
   }
 
   private static String serviceWithoutController(Survey survey) {

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One broker's configs, log directories and replication snapshot.
  *
- * @param logDirs with their partitions only if one of them is {@linkplain DiskUsage#isLow low} on
- *     space
+ * @param logDirs with their partitions only if one of them is {@linkplain DiskUsage#mayBeLow
+ *     perhaps low} on space
  * @param snapshot null if the broker runs Apache Kafka or Tidemark 0.1.0
  */
 public record BrokerReport(
@@ -34,9 +34,13 @@ public record BrokerReport(
 
   private static final String LEASE = "tidemark.leader.lease";
   private static final String SELECTOR = "replica.selector.class";
+  private static final String VOTERS = "controller.quorum.voters";
+  private static final String CONTROLLERS = "controller.quorum.bootstrap.servers";
   private static final List<String> KEYS =
       List.of(
           LEASE,
+          VOTERS,
+          CONTROLLERS,
           SELECTOR,
           "leader.replication.throttled.rate",
           "follower.replication.throttled.rate");
@@ -73,6 +77,12 @@ public record BrokerReport(
    */
   public boolean isLeaseOff() {
     return "off".equalsIgnoreCase(configs.get(LEASE));
+  }
+
+  /** Where this broker is configured to find the controllers; empty if it does not say. */
+  public String controllerAddresses() {
+    String voters = configs.getOrDefault(VOTERS, "");
+    return voters.isBlank() ? configs.getOrDefault(CONTROLLERS, "") : voters;
   }
 
   boolean allowsFollowerReads() {

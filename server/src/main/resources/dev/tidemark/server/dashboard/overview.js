@@ -73,7 +73,7 @@ function totals({ brokerId, brokers, users, internal }) {
       internal[field] > 0 && `and ${number(internal[field])} internal`,
     );
   return [
-    tile(link("Brokers up", ["nodes"]), `${up} of ${brokers.length}`, up < brokers.length ? "bad" : ""),
+    tile(link("Brokers serving", ["nodes"]), `${up} of ${brokers.length}`, up < brokers.length ? "bad" : ""),
     tile(link("Topics", ["topics"]), number(users.topics), "", plural(users.partitions, "partition")),
     tile("Writes", `${bytes(written)}/s`),
     troubled("Offline", "offline", "bad"),
