@@ -39,8 +39,8 @@ class ModuleTableTest {
       quota:
       controller:     log quorum metadata quota
       peer:           metadata
-      group:          log replica metadata peer
-      transaction:    log replica metadata peer
+      group:          log replica metadata peer quota
+      transaction:    log replica metadata peer quota
       config:         BASE
       metrics:
       acl:
