@@ -21,6 +21,7 @@ import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
 import org.apache.kafka.common.message.WriteShareGroupStateRequestData.WriteStateData;
 import org.apache.kafka.common.message.WriteShareGroupStateResponseData;
 import org.apache.kafka.common.message.WriteShareGroupStateResponseData.WriteStateResult;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorOperationExceptionHelper;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
@@ -167,6 +168,18 @@ final class OrderedStateRequests {
 
   private CompletableFuture<ApiError> write(
       SharePartitionKey key, WriteShareGroupStateRequestData.PartitionData partition) {
+    // Kafka's coordinator may store such a batch, and then throws whenever it merges the state.
+    for (var batch : partition.stateBatches()) {
+      if (batch.firstOffset() < 0
+          || batch.lastOffset() < batch.firstOffset()
+          || batch.lastOffset() == Long.MAX_VALUE) {
+        return CompletableFuture.completedFuture(
+            new ApiError(
+                Errors.INVALID_REQUEST,
+                "The offsets %d to %d of a state batch are not a valid range."
+                    .formatted(batch.firstOffset(), batch.lastOffset())));
+      }
+    }
     var topic = new WriteStateData().setTopicId(key.topicId()).setPartitions(List.of(partition));
     var one =
         new WriteShareGroupStateRequestData().setGroupId(key.groupId()).setTopics(List.of(topic));

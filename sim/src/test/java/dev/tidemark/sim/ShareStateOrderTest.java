@@ -31,10 +31,13 @@ import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
 import org.apache.kafka.common.message.ReadShareGroupStateSummaryResponseData;
+import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
+import org.apache.kafka.common.message.WriteShareGroupStateResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.share.SharePartitionKey;
+import org.apache.kafka.server.share.fetch.RecordState;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -451,5 +454,37 @@ class ShareStateOrderTest {
     cluster.runForMs(2_000);
     reset(2);
     assertThat(pollAsNewMember()).containsExactly("2-4#1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"7,3", "4,3", "-2,3", "3,9223372036854775807"})
+  void aWriteOfAnInvalidOffsetRangeIsRejectedAndChangesNothing(long firstOffset, long lastOffset)
+      throws IOException {
+    start("earliest", Map.of());
+    reset(1);
+    var batch =
+        new WriteShareGroupStateRequestData.StateBatch()
+            .setFirstOffset(firstOffset)
+            .setLastOffset(lastOffset)
+            .setDeliveryState(RecordState.ACKNOWLEDGED.id());
+    var partition =
+        new WriteShareGroupStateRequestData.PartitionData()
+            .setStateEpoch(100)
+            .setStartOffset(1)
+            .setStateBatches(List.of(batch));
+    var topic =
+        new WriteShareGroupStateRequestData.WriteStateData()
+            .setTopicId(cluster.topicId("t"))
+            .setPartitions(List.of(partition));
+
+    var response =
+        admin.call(
+            2,
+            new WriteShareGroupStateRequestData().setGroupId("g").setTopics(List.of(topic)),
+            WriteShareGroupStateResponseData.class);
+
+    assertThat(Errors.forCode(response.results().get(0).partitions().get(0).errorCode()))
+        .isEqualTo(Errors.INVALID_REQUEST);
+    assertThat(pollAsNewMember()).containsExactly("1-4#1");
   }
 }
