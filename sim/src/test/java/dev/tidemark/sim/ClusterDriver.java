@@ -436,6 +436,10 @@ final class ClusterDriver {
     client.execute(() -> Objects.requireNonNull(connections.remove(broker)).close());
   }
 
+  void disconnectAll() {
+    List.copyOf(connections.keySet()).forEach(this::disconnect);
+  }
+
   @Nullable Object awaitResult(Exchange exchange) {
     await(exchange::isDone);
     return exchange.awaitResult();

@@ -64,6 +64,7 @@ public final class DiskFaults {
   private LongConsumer syncCost = bytes -> {};
   private Consumer<String> syncListener = path -> {};
   private Runnable useListener = () -> {};
+  private Consumer<String> changeListener = path -> {};
   private Runnable accessCost = () -> {};
   private Predicate<String> failingPaths = path -> false;
   private @Nullable String hangingPrefix;
@@ -93,6 +94,11 @@ public final class DiskFaults {
   /** Sets a listener that gets the path before each sync of a file or directory. */
   void onSync(Consumer<String> listener) {
     syncListener = listener;
+  }
+
+  /** Sets a listener that gets the path before each change. */
+  public void onChange(Consumer<String> listener) {
+    changeListener = listener;
   }
 
   /** Sets a listener that runs before each use of a file, slice or directory. */
@@ -213,6 +219,7 @@ public final class DiskFaults {
 
   /** Called before each change. Returns true for a write that must fail after a partial write. */
   boolean before(Change kind, String path) throws IOException {
+    changeListener.accept(path);
     if (kind == Change.SYNC || kind == Change.SYNC_DIRECTORY) {
       syncListener.accept(path);
       await(path);
