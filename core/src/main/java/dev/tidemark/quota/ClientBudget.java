@@ -44,7 +44,7 @@ public final class ClientBudget {
       return true;
     }
     // The ids that a failover brings must not take the reserve, but they do take heap.
-    long freeBytes = limitBytes / FRACTION - reservedBytes;
+    long freeBytes = limitBytes / FRACTION - Math.min(reservedBytes, usedBytes - limitBytes);
     if (usedBytes / 2 >= limitBytes
         || FRACTION * bytesByClient.getOrDefault(client, 0L) >= freeBytes) {
       return false;
@@ -65,8 +65,10 @@ public final class ClientBudget {
     }
     Holding old = inReserve.remove(id);
     if (old != null) {
-      reservedBytes += bytes;
-      bytesByClient.merge(old.client, bytes, Long::sum);
+      // Growth cannot be refused, so what exceeds a client's share does not count against others.
+      long share = limitBytes / FRACTION / FRACTION;
+      long held = bytesByClient.merge(old.client, bytes, Long::sum);
+      reservedBytes += Math.min(held, share) - Math.min(held - bytes, share);
       bytesByClient.remove(old.client, 0L);
       if (old.bytes + bytes > 0) {
         inReserve.put(id, new Holding(old.client, old.bytes + bytes));

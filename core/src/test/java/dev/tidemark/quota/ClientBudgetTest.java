@@ -48,4 +48,23 @@ class ClientBudgetTest {
     budget.add("loaded", 360_000);
     assertThat(fill("b")).isZero();
   }
+
+  @Test
+  void deletingOlderIdsFreesTheReserve() {
+    IntStream.range(0, 1_000).forEach(i -> fill(i + "-"));
+
+    budget.add("0-0", -81_000);
+
+    assertThat(fill("new")).isEqualTo(90);
+  }
+
+  @Test
+  void idsThatGrowAfterTheirAdmissionLeaveRoomForOtherClients() {
+    fill("a");
+
+    budget.add("a7250", 100_000);
+
+    assertThat(budget.admit("more", "a")).isFalse();
+    assertThat(fill("b")).isEqualTo(88);
+  }
 }
