@@ -62,6 +62,9 @@ final class FollowerAudit {
     /** See {@link HigherStart#INCOMPLETE}. */
     boolean lacksRecords(PartitionLeader leader, FollowerProof follower);
 
+    /** A follower that lacked records has emptied its log to copy it again. */
+    void onCopyStarted(LogId id, int brokerId);
+
     void onMarksChanged(LogId id);
 
     void onEnded(FollowerProof follower, Purpose purpose);
@@ -75,6 +78,9 @@ final class FollowerAudit {
   private long backoffMs = INITIAL_BACKOFF_MS;
   private long reliedOnEndOffset = -1;
   private boolean hasAdmitted;
+
+  /** The log start offset of a follower that was told to copy what it lacks, or -1. */
+  private long discardedStartOffset = -1;
 
   FollowerAudit(Owner owner, PartitionLeader leader, FollowerProof follower, Purpose purpose) {
     this.owner = owner;
@@ -124,6 +130,7 @@ final class FollowerAudit {
           } else if (mayBeElectable(follower)) {
             call(follower, new PeerCall.Differs(offset, true), any -> retry(this::start));
           } else {
+            discardedStartOffset = reply.digest().logStartOffset();
             discard(new PeerCall.Discard(offset, reply.generation()));
           }
         });
@@ -375,6 +382,11 @@ final class FollowerAudit {
   }
 
   private void end() {
+    // Only a lower start shows that the follower has not ignored the Discard.
+    long startOffset = leader.followerStartOffset(follower.brokerId());
+    if (startOffset >= 0 && startOffset < discardedStartOffset) {
+      owner.onCopyStarted(id, follower.brokerId());
+    }
     owner.onEnded(follower, purpose);
   }
 }

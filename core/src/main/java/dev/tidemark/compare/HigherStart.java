@@ -65,7 +65,7 @@ enum HigherStart {
   /** A DeleteRecords request may have reached only the previous leader, or missed only this one. */
   private static boolean isFromALeader(PartitionLeader leader, int followerId, long startOffset) {
     ElectionLoss election = leader.electionLoss();
-    return (election != null && election.oldLeaderId() == followerId)
+    return (election != null && election.oldLeaderStartOffset() >= startOffset)
         || leader.followerProofs().stream()
             .map(FollowerProof::brokerId)
             .anyMatch(id -> id != followerId && leader.followerStartOffset(id) >= startOffset);

@@ -52,6 +52,7 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
   private final Withdrawals withdrawals;
   private final Differences differences;
   private final FollowerCalls calls;
+  private final EarlyDeleters earlyDeleters;
   private final long intervalMs;
   private final long fullIntervalMs;
   private final long fullBytesPerSecond;
@@ -83,6 +84,7 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
     this.withdrawals = new Withdrawals(config.nodeId(), shard.timers(), view, controller);
     this.differences = new Differences(config.nodeId(), shard.clock(), view);
     this.calls = new FollowerCalls(partitions, context.local(), withdrawals);
+    this.earlyDeleters = new EarlyDeleters(view);
     this.intervalMs = config.get(SupportedConfigs.TIDEMARK_REPLICA_COMPARE_INTERVAL_MS);
     this.fullIntervalMs = config.get(SupportedConfigs.TIDEMARK_SCRUB_INTERVAL_MS);
     this.fullBytesPerSecond = config.get(SupportedConfigs.TIDEMARK_SCRUB_BYTES_PER_SECOND);
@@ -159,11 +161,16 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
   }
 
   private HigherStart higherStartOf(PartitionLeader leader, FollowerProof follower) {
-    return HigherStart.of(
-        follower.brokerId(),
-        leader,
-        context.view().image(),
-        context.shard().inApplicationTime().clock());
+    HigherStart reason =
+        HigherStart.of(
+            follower.brokerId(),
+            leader,
+            context.view().image(),
+            context.shard().inApplicationTime().clock());
+    return reason == HigherStart.INCOMPLETE
+            && !earlyDeleters.mayCopy(leader.log().id(), follower.brokerId())
+        ? HigherStart.NONE
+        : reason;
   }
 
   /** An audit may end immediately and call the leader, so it starts in its own event. */
@@ -271,6 +278,11 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
     @Override
     public boolean lacksRecords(PartitionLeader leader, FollowerProof follower) {
       return higherStartOf(leader, follower) == HigherStart.INCOMPLETE;
+    }
+
+    @Override
+    public void onCopyStarted(LogId id, int brokerId) {
+      earlyDeleters.onCopied(id, brokerId);
     }
 
     @Override

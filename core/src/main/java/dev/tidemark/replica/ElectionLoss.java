@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 public final class ElectionLoss {
   private static final long UNKNOWN = -1;
 
+  /** A follower reports its log start offset only once it is checkpointed. */
+  private static final long START_REPORT_MS = 10_000;
+
   private final int oldLeaderId;
   private final int oldLeaderEpoch;
   private final int newLeaderEpoch;
@@ -25,6 +28,8 @@ public final class ElectionLoss {
   private long startOffset;
   private long endOffset;
   private boolean hasReturned;
+  private long firstReportMs = Long.MIN_VALUE;
+  private long oldLeaderStartOffset = UNKNOWN;
 
   ElectionLoss(SeenLeader previousLeader, int newLeaderEpoch, long electedEndOffset, Clock clock) {
     this.oldLeaderId = previousLeader.leaderId();
@@ -82,6 +87,20 @@ public final class ElectionLoss {
    */
   public State certainty() {
     return certainty;
+  }
+
+  void onLogStart(int replicaId, long logStartOffset, long nowMs) {
+    if (replicaId == oldLeaderId) {
+      firstReportMs = firstReportMs == Long.MIN_VALUE ? nowMs : firstReportMs;
+      if (nowMs - firstReportMs <= START_REPORT_MS) {
+        oldLeaderStartOffset = Math.max(oldLeaderStartOffset, logStartOffset);
+      }
+    }
+  }
+
+  /** The log start offset with which the old leader returned; -1 until it has. */
+  public long oldLeaderStartOffset() {
+    return oldLeaderStartOffset;
   }
 
   public int oldLeaderId() {

@@ -151,7 +151,7 @@ final class FollowerTruncation {
       follower.countTruncationBelowHighWatermark();
       LOG.error(
           "[Partition {}] Truncating to {} below the high watermark {}: the leader of epoch {} lacks"
-              + " committed records. All of them are kept; see 'tidemark lost-tail list'",
+              + " committed records, or this replica is being repaired. All of them are kept; see 'tidemark lost-tail list'",
           log.id(),
           offset,
           follower.highWatermark(),

@@ -575,6 +575,9 @@ public final class PartitionLeader extends PartitionReplica {
     }
     follower.onFetch(fetch, end, nowMs);
     logStart.onFetch(fetch, nowMs);
+    if (loss != null) {
+      loss.onLogStart(fetch.replicaId(), fetch.logStartOffset(), nowMs);
+    }
     if (fetch.logStartOffset() > log().logStartOffset()
         && (fetch.logStartOffset() != startBefore || fetch.brokerEpoch() != brokerEpochBefore)) {
       context().repairs().onHigherStart(this, follower.proof());

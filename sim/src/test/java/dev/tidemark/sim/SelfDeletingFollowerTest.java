@@ -145,6 +145,42 @@ class SelfDeletingFollowerTest {
     assertThat(log(2).logStartOffset()).isZero();
   }
 
+  @Test
+  void thePreviousLeaderIsCopiedIfItDeletesAsAFollower() throws IOException {
+    start(List.of(2, 1, 3));
+    cluster.reassign("t", List.of(1, 2, 3));
+    cluster.elect("t");
+    cluster.runForMs(20_000);
+    write("a", 0);
+
+    deleteAllOn(2);
+    write("b", 0);
+    cluster.runForMs(10_000);
+
+    assertThat(log(2).logStartOffset()).isZero();
+  }
+
+  @Test
+  void oneThatDeletesAgainIsCopiedAgainOnlyAfterARestart() throws IOException {
+    start(List.of(1, 2, 3));
+    write("a", 0);
+    deleteAllOn(2);
+    write("b", 0);
+    cluster.runForMs(10_000);
+    assertThat(log(2).logStartOffset()).isZero();
+    int partitionEpoch = cluster.state("t").partitionEpoch;
+
+    deleteAllOn(2);
+    write("c", 0);
+    cluster.runForMs(120_000);
+    assertThat(cluster.state("t").partitionEpoch).isEqualTo(partitionEpoch);
+
+    stop(2);
+    cluster.broker(2).start();
+    cluster.runForMs(10_000);
+    assertThat(cluster.read(2, "t")).containsExactly("a", "b", "c");
+  }
+
   private void stop(int broker) {
     cluster.broker(broker).stop();
     cluster.await(() -> !cluster.broker(broker).isRunning());
