@@ -1,8 +1,8 @@
 package dev.tidemark.bench;
 
-import dev.tidemark.protocol.BatchRules;
-import dev.tidemark.protocol.BatchValidator;
-import dev.tidemark.protocol.BatchViolation;
+import dev.tidemark.protocol.batch.BatchRules;
+import dev.tidemark.protocol.batch.BatchValidator;
+import dev.tidemark.protocol.batch.BatchViolation;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;

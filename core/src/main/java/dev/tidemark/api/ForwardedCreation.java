@@ -5,6 +5,7 @@ import dev.tidemark.env.Timers;
 import dev.tidemark.membership.Forwarder;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.topic.TopicCreator;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.message.CreateTopicsRequestData;

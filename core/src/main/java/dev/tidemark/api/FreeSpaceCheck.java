@@ -3,6 +3,7 @@ package dev.tidemark.api;
 import dev.tidemark.env.Reply;
 import dev.tidemark.logdir.LogDirProbe;
 import dev.tidemark.logdir.LogDirStatus;
+import dev.tidemark.topic.SpaceForPartitions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

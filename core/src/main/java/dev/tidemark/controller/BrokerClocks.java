@@ -1,7 +1,7 @@
 package dev.tidemark.controller;
 
 import dev.tidemark.env.Clock;
-import dev.tidemark.protocol.PrivateField;
+import dev.tidemark.protocol.field.PrivateField;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;

@@ -3,7 +3,7 @@ package dev.tidemark.controller;
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.ConfigRules;
 import dev.tidemark.metadata.RejectedException;
-import dev.tidemark.protocol.RequestText;
+import dev.tidemark.protocol.request.RequestText;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

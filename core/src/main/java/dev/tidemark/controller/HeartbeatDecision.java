@@ -2,7 +2,7 @@ package dev.tidemark.controller;
 
 import dev.tidemark.env.Probe;
 import dev.tidemark.metadata.RejectedException;
-import dev.tidemark.protocol.PrivateField;
+import dev.tidemark.protocol.field.PrivateField;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

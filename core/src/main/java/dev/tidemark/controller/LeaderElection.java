@@ -1,7 +1,7 @@
 package dev.tidemark.controller;
 
 import dev.tidemark.metadata.RejectedException;
-import dev.tidemark.protocol.ElectionTargetField;
+import dev.tidemark.protocol.field.ElectionTargetField;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,7 +1,7 @@
 package dev.tidemark.controller;
 
 import dev.tidemark.metadata.BrokerControlConfig;
-import dev.tidemark.protocol.PrivateName;
+import dev.tidemark.protocol.field.PrivateName;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.VersionRange;

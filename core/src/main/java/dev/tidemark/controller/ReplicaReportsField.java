@@ -3,7 +3,7 @@ package dev.tidemark.controller;
 import dev.tidemark.log.EpochStart;
 import dev.tidemark.metadata.RejectedException;
 import dev.tidemark.metadata.ReplicaReport;
-import dev.tidemark.protocol.PrivateField;
+import dev.tidemark.protocol.field.PrivateField;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.tidemark.controller;
 
 import dev.tidemark.metadata.RejectedException;
-import dev.tidemark.protocol.RequestedKeys;
+import dev.tidemark.protocol.request.RequestedKeys;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

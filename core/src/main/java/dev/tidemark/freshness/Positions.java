@@ -5,7 +5,7 @@ import dev.tidemark.log.LogOffsetOutOfRangeException;
 import dev.tidemark.log.LogRead;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.VerifiedReads;
-import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import java.io.IOException;

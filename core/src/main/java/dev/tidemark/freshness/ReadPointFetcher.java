@@ -1,6 +1,6 @@
 package dev.tidemark.freshness;
 
-import dev.tidemark.protocol.ReadPointField;
+import dev.tidemark.protocol.field.ReadPointField;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -5,7 +5,7 @@ import dev.tidemark.env.Shard;
 import dev.tidemark.metadata.GroupConfigs;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
-import dev.tidemark.protocol.RequestText;
+import dev.tidemark.protocol.request.RequestText;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package dev.tidemark.group;
 
-import dev.tidemark.protocol.PrivateField;
+import dev.tidemark.protocol.field.PrivateField;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

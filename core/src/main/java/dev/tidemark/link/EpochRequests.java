@@ -4,7 +4,7 @@ import dev.tidemark.env.Timers;
 import dev.tidemark.log.LogId;
 import dev.tidemark.membership.ControllerChannel;
 import dev.tidemark.protocol.PeerConnection;
-import dev.tidemark.protocol.PrivateField;
+import dev.tidemark.protocol.field.PrivateField;
 import dev.tidemark.replica.PartitionReplica;
 import java.util.LinkedHashMap;
 import java.util.List;

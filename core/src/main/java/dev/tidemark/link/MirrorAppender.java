@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.tidemark.log.AppendRejectedException;
 import dev.tidemark.log.EpochEnd;
 import dev.tidemark.log.PartitionLog;
-import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.replica.PartitionLeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -4,10 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.ProducerEntry;
-import dev.tidemark.protocol.BatchHeader;
-import dev.tidemark.protocol.BatchRecords;
-import dev.tidemark.protocol.BatchRecords.EndMarker;
-import dev.tidemark.protocol.EpochMarker;
+import dev.tidemark.protocol.batch.BatchHeader;
+import dev.tidemark.protocol.batch.BatchRecords;
+import dev.tidemark.protocol.batch.BatchRecords.EndMarker;
+import dev.tidemark.protocol.batch.EpochMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashSet;

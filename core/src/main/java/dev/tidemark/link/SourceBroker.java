@@ -3,7 +3,7 @@ package dev.tidemark.link;
 import dev.tidemark.config.HostPort;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Shard;
-import dev.tidemark.protocol.PrivateName;
+import dev.tidemark.protocol.field.PrivateName;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package dev.tidemark.log;
 
-import dev.tidemark.protocol.BatchFilter.Batch;
+import dev.tidemark.protocol.batch.BatchFilter.Batch;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;

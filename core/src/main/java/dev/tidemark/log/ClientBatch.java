@@ -1,11 +1,11 @@
 package dev.tidemark.log;
 
-import dev.tidemark.protocol.BatchHeader;
-import dev.tidemark.protocol.BatchRecords;
-import dev.tidemark.protocol.BatchRules;
-import dev.tidemark.protocol.BatchValidator;
-import dev.tidemark.protocol.BatchViolation;
-import dev.tidemark.protocol.DecompressionBudget;
+import dev.tidemark.protocol.batch.BatchHeader;
+import dev.tidemark.protocol.batch.BatchRecords;
+import dev.tidemark.protocol.batch.BatchRules;
+import dev.tidemark.protocol.batch.BatchValidator;
+import dev.tidemark.protocol.batch.BatchViolation;
+import dev.tidemark.protocol.batch.DecompressionBudget;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

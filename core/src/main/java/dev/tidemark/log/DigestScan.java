@@ -2,8 +2,8 @@ package dev.tidemark.log;
 
 import dev.tidemark.env.Shortage;
 import dev.tidemark.log.RangeDigest.Status;
-import dev.tidemark.protocol.BatchHeader;
-import dev.tidemark.protocol.BatchRecords;
+import dev.tidemark.protocol.batch.BatchHeader;
+import dev.tidemark.protocol.batch.BatchRecords;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;

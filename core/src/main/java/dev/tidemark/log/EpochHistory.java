@@ -1,6 +1,6 @@
 package dev.tidemark.log;
 
-import dev.tidemark.protocol.PrivateField;
+import dev.tidemark.protocol.field.PrivateField;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.tidemark.log;
 
 import dev.tidemark.env.LogFile;
-import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.protocol.batch.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;

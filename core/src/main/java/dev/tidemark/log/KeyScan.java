@@ -2,8 +2,8 @@ package dev.tidemark.log;
 
 import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
-import dev.tidemark.protocol.BatchHeader;
-import dev.tidemark.protocol.BatchRecords;
+import dev.tidemark.protocol.batch.BatchHeader;
+import dev.tidemark.protocol.batch.BatchRecords;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;

@@ -4,8 +4,8 @@ import static dev.tidemark.log.DigestScan.mix;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import dev.tidemark.protocol.BatchHeader;
-import dev.tidemark.protocol.BatchRecords;
+import dev.tidemark.protocol.batch.BatchHeader;
+import dev.tidemark.protocol.batch.BatchRecords;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,11 +1,11 @@
 package dev.tidemark.log;
 
 import dev.tidemark.env.Probe;
-import dev.tidemark.protocol.BatchHeader;
-import dev.tidemark.protocol.BatchRecords;
-import dev.tidemark.protocol.BatchRules;
-import dev.tidemark.protocol.BatchValidator;
-import dev.tidemark.protocol.DecompressionBudget;
+import dev.tidemark.protocol.batch.BatchHeader;
+import dev.tidemark.protocol.batch.BatchRecords;
+import dev.tidemark.protocol.batch.BatchRules;
+import dev.tidemark.protocol.batch.BatchValidator;
+import dev.tidemark.protocol.batch.DecompressionBudget;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.Errors;

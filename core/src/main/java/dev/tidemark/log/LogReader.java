@@ -1,7 +1,7 @@
 package dev.tidemark.log;
 
-import dev.tidemark.protocol.BatchHeader;
-import dev.tidemark.protocol.BatchRecords;
+import dev.tidemark.protocol.batch.BatchHeader;
+import dev.tidemark.protocol.batch.BatchRecords;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -4,7 +4,7 @@ import dev.tidemark.env.Clock;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.env.Probe;
-import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.protocol.batch.BatchHeader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

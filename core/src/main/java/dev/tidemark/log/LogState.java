@@ -2,10 +2,10 @@ package dev.tidemark.log;
 
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Directory;
-import dev.tidemark.protocol.BatchHeader;
-import dev.tidemark.protocol.BatchRecords;
-import dev.tidemark.protocol.BatchRecords.EndMarker;
-import dev.tidemark.protocol.EpochMarker;
+import dev.tidemark.protocol.batch.BatchHeader;
+import dev.tidemark.protocol.batch.BatchRecords;
+import dev.tidemark.protocol.batch.BatchRecords.EndMarker;
+import dev.tidemark.protocol.batch.EpochMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

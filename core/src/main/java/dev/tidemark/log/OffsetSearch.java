@@ -1,6 +1,6 @@
 package dev.tidemark.log;
 
-import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.protocol.batch.BatchHeader;
 import java.io.IOException;
 
 /** Finds the first batch of a segment that ends at or after an offset. */

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.tidemark.env.Background;
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Directory;
-import dev.tidemark.protocol.DecompressionBudget;
+import dev.tidemark.protocol.batch.DecompressionBudget;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

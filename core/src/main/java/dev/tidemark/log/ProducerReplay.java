@@ -1,7 +1,7 @@
 package dev.tidemark.log;
 
-import dev.tidemark.protocol.BatchHeader;
-import dev.tidemark.protocol.EpochMarker;
+import dev.tidemark.protocol.batch.BatchHeader;
+import dev.tidemark.protocol.batch.EpochMarker;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package dev.tidemark.log;
 
-import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.protocol.batch.BatchHeader;
 import org.jspecify.annotations.Nullable;
 
 /**

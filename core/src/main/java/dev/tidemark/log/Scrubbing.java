@@ -4,7 +4,7 @@ import dev.tidemark.env.Background;
 import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.env.Reply;
-import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.protocol.batch.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

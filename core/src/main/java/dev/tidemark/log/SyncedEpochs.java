@@ -2,7 +2,7 @@ package dev.tidemark.log;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
-import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.protocol.batch.BatchHeader;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

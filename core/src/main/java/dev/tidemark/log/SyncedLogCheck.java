@@ -3,7 +3,7 @@ package dev.tidemark.log;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
-import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.protocol.batch.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.NavigableSet;

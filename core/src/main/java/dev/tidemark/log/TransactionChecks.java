@@ -1,7 +1,7 @@
 package dev.tidemark.log;
 
 import dev.tidemark.env.Probe;
-import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.protocol.batch.BatchHeader;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 

@@ -3,7 +3,7 @@ package dev.tidemark.logdir;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.tidemark.env.Directory;
-import dev.tidemark.protocol.PrivateField;
+import dev.tidemark.protocol.field.PrivateField;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

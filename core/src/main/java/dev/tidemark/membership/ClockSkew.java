@@ -1,7 +1,7 @@
 package dev.tidemark.membership;
 
 import dev.tidemark.env.Clock;
-import dev.tidemark.protocol.PrivateField;
+import dev.tidemark.protocol.field.PrivateField;
 import org.apache.kafka.common.message.BrokerHeartbeatResponseData;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -7,7 +7,7 @@ import dev.tidemark.log.LogId;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.protocol.PeerConnection;
-import dev.tidemark.protocol.RenewedLeadership;
+import dev.tidemark.protocol.field.RenewedLeadership;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package dev.tidemark.membership;
 import dev.tidemark.freshness.LeadershipProof;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
-import dev.tidemark.protocol.PrivateField;
+import dev.tidemark.protocol.field.PrivateField;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;

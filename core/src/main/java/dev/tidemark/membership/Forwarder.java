@@ -5,7 +5,7 @@ import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.network.ForwardedPrincipal;
 import dev.tidemark.protocol.PeerConnection;
-import dev.tidemark.protocol.PrivateField;
+import dev.tidemark.protocol.field.PrivateField;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.function.BooleanSupplier;

@@ -1,6 +1,6 @@
 package dev.tidemark.metadata;
 
-import dev.tidemark.protocol.PrivateName;
+import dev.tidemark.protocol.field.PrivateName;
 import java.util.Set;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;

@@ -3,8 +3,8 @@ package dev.tidemark.metadata;
 import static java.util.Objects.requireNonNull;
 
 import com.google.re2j.PatternSyntaxException;
-import dev.tidemark.protocol.RegexLimit;
 import dev.tidemark.protocol.TopicLink;
+import dev.tidemark.protocol.request.RegexLimit;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

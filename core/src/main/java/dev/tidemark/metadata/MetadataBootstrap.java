@@ -1,7 +1,7 @@
 package dev.tidemark.metadata;
 
 import dev.tidemark.env.Reply;
-import dev.tidemark.protocol.PrivateName;
+import dev.tidemark.protocol.field.PrivateName;
 import dev.tidemark.quorum.MetadataLog;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.tidemark.metadata;
 
-import dev.tidemark.protocol.PrivateName;
+import dev.tidemark.protocol.field.PrivateName;
 import dev.tidemark.shard.ShardPlacement;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.apache.kafka.metadata.BrokerRegistration;

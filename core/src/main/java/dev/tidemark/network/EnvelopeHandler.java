@@ -2,9 +2,9 @@ package dev.tidemark.network;
 
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
-import dev.tidemark.protocol.LargeRequests;
-import dev.tidemark.protocol.PrivateField;
-import dev.tidemark.protocol.ReceivedRequest;
+import dev.tidemark.protocol.field.PrivateField;
+import dev.tidemark.protocol.request.LargeRequests;
+import dev.tidemark.protocol.request.ReceivedRequest;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;

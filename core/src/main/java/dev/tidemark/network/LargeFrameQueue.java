@@ -2,8 +2,8 @@ package dev.tidemark.network;
 
 import dev.tidemark.env.Background;
 import dev.tidemark.env.Reply;
-import dev.tidemark.protocol.LargeRequests;
-import dev.tidemark.protocol.ReceivedRequest;
+import dev.tidemark.protocol.request.LargeRequests;
+import dev.tidemark.protocol.request.ReceivedRequest;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package dev.tidemark.network;
 
-import dev.tidemark.protocol.RequestSlices;
+import dev.tidemark.protocol.request.RequestSlices;
 import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiMessage;

@@ -3,7 +3,6 @@ package dev.tidemark.node;
 import static org.apache.kafka.common.acl.AclOperation.ALTER;
 import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
 
-import dev.tidemark.api.SpaceForPartitions;
 import dev.tidemark.api.access.ApiRule;
 import dev.tidemark.api.admin.AclHandler;
 import dev.tidemark.api.admin.AlterConfigsHandler;
@@ -19,6 +18,7 @@ import dev.tidemark.network.AccessRule;
 import dev.tidemark.network.HandlerRegistry;
 import dev.tidemark.network.RequestHandler;
 import dev.tidemark.partition.OfflinePartitions;
+import dev.tidemark.topic.SpaceForPartitions;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.protocol.ApiKeys;

@@ -4,8 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.acl.Authorization;
 import dev.tidemark.acl.Permissions;
-import dev.tidemark.api.AutoTopicCreation;
-import dev.tidemark.api.records.RecordAccess;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.controller.BrokerIncarnation;
 import dev.tidemark.env.Connection;
@@ -24,6 +22,8 @@ import dev.tidemark.quorum.QuorumMetrics;
 import dev.tidemark.quorum.QuorumVoter;
 import dev.tidemark.quorum.RefetchMarker;
 import dev.tidemark.quota.ClientQuotas;
+import dev.tidemark.records.RecordAccess;
+import dev.tidemark.topic.AutoTopicCreation;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;

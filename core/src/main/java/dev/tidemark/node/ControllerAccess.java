@@ -2,7 +2,6 @@ package dev.tidemark.node;
 
 import dev.tidemark.api.ForwardedCreation;
 import dev.tidemark.api.ForwardingHandler;
-import dev.tidemark.api.TopicCreator;
 import dev.tidemark.api.admin.IncrementalAlterConfigsHandler.Alterer;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.controller.ControllerCalls;
@@ -15,6 +14,7 @@ import dev.tidemark.membership.KnownController;
 import dev.tidemark.membership.RoutedChannel;
 import dev.tidemark.network.RequestHandler;
 import dev.tidemark.protocol.PeerConnection;
+import dev.tidemark.topic.TopicCreator;
 import dev.tidemark.transaction.ProducerIds;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.message.AllocateProducerIdsRequestData;

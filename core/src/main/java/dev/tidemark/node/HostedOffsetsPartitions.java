@@ -11,7 +11,7 @@ import dev.tidemark.log.TransactionChecks;
 import dev.tidemark.log.TransactionGuard;
 import dev.tidemark.log.VerifiedReads;
 import dev.tidemark.partition.Partitions;
-import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.replica.HighWatermarkListener;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;

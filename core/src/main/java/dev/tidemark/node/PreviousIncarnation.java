@@ -5,7 +5,7 @@ import dev.tidemark.logdir.BrokerEpochFiles;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.membership.BrokerLifecycle;
 import dev.tidemark.metadata.TopicConfigs;
-import dev.tidemark.protocol.SyncedTopicsField;
+import dev.tidemark.protocol.field.SyncedTopicsField;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

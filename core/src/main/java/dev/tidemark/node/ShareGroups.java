@@ -1,6 +1,5 @@
 package dev.tidemark.node;
 
-import dev.tidemark.api.AutoTopicCreation;
 import dev.tidemark.api.CurrentLeaders;
 import dev.tidemark.api.LeasedRegistry;
 import dev.tidemark.api.access.ApiRule;
@@ -23,6 +22,7 @@ import dev.tidemark.shard.ShardCalls;
 import dev.tidemark.share.GroupShareState;
 import dev.tidemark.share.SharePartitions;
 import dev.tidemark.share.ShareServices;
+import dev.tidemark.topic.AutoTopicCreation;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;

@@ -3,7 +3,7 @@ package dev.tidemark.partition;
 import dev.tidemark.log.EpochEnd;
 import dev.tidemark.log.LogOffsetOutOfRangeException;
 import dev.tidemark.log.PartitionLog;
-import dev.tidemark.protocol.ReceivedRequest;
+import dev.tidemark.protocol.request.ReceivedRequest;
 import org.apache.kafka.common.message.FetchResponseData.EpochEndOffset;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 

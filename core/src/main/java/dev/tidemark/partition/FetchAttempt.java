@@ -5,7 +5,7 @@ import dev.tidemark.log.LogOffsetOutOfRangeException;
 import dev.tidemark.log.LogRead;
 import dev.tidemark.protocol.FileRecords;
 import dev.tidemark.protocol.LegacyErrors;
-import dev.tidemark.protocol.ReceivedRequest;
+import dev.tidemark.protocol.request.ReceivedRequest;
 import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;

@@ -1,6 +1,6 @@
 package dev.tidemark.partition;
 
-import dev.tidemark.protocol.ReadPointField;
+import dev.tidemark.protocol.field.ReadPointField;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.jspecify.annotations.Nullable;

@@ -8,7 +8,7 @@ import dev.tidemark.log.AppendRejectedException;
 import dev.tidemark.log.AppendResult;
 import dev.tidemark.log.SegmentRollingException;
 import dev.tidemark.log.TransactionChecks;
-import dev.tidemark.protocol.TransactionMarker;
+import dev.tidemark.protocol.batch.TransactionMarker;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.WaitingAcknowledgement;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.tidemark.partition;
 
-import dev.tidemark.protocol.DecompressionBudget;
+import dev.tidemark.protocol.batch.DecompressionBudget;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**

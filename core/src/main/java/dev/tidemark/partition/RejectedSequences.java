@@ -2,8 +2,8 @@ package dev.tidemark.partition;
 
 import dev.tidemark.env.Clock;
 import dev.tidemark.log.AppendRejectedException;
-import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.protocol.TopicLink;
+import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.replica.PartitionLeader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.tidemark.partition;
 
-import dev.tidemark.protocol.ShardRouteField;
+import dev.tidemark.protocol.field.ShardRouteField;
 import dev.tidemark.replica.fetch.ReplicaFetchSession;
 import dev.tidemark.shard.ShardPlacement.Share;
 import java.util.HashMap;

@@ -9,7 +9,7 @@ import dev.tidemark.freshness.RecordResult;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.TransactionChecks;
 import dev.tidemark.log.TransactionGuard;
-import dev.tidemark.protocol.TransactionMarker;
+import dev.tidemark.protocol.batch.TransactionMarker;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.fetch.ReplicaFetchSession;
 import java.io.IOException;

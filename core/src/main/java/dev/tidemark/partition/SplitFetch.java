@@ -3,9 +3,9 @@ package dev.tidemark.partition;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.env.Clock;
-import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.protocol.FileRecords;
-import dev.tidemark.protocol.ReceivedRequest;
+import dev.tidemark.protocol.batch.BatchHeader;
+import dev.tidemark.protocol.request.ReceivedRequest;
 import dev.tidemark.shard.ShardCalls;
 import java.util.ArrayList;
 import java.util.List;

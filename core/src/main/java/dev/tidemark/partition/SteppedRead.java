@@ -2,7 +2,7 @@ package dev.tidemark.partition;
 
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.Prefetch;
-import dev.tidemark.protocol.RequestSlices;
+import dev.tidemark.protocol.request.RequestSlices;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;

@@ -1,6 +1,6 @@
 /**
- * Kafka's wire format. Only this package uses the kafka-clients classes that Kafka relocates
- * between minor versions.
+ * Kafka's wire format. Only this package and those below it use the kafka-clients classes that
+ * Kafka relocates between minor versions.
  */
 @NullMarked
 package dev.tidemark.protocol;

@@ -1,6 +1,6 @@
 package dev.tidemark.quorum;
 
-import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.protocol.batch.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.zip.CRC32C;

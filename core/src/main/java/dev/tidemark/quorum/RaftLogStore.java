@@ -12,7 +12,7 @@ import dev.tidemark.log.LogOffsetOutOfRangeException;
 import dev.tidemark.log.LogRead;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.VerifiedReads;
-import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.protocol.batch.BatchHeader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package dev.tidemark.quorum;
 
-import dev.tidemark.protocol.PrivateField;
+import dev.tidemark.protocol.field.PrivateField;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;

@@ -2,7 +2,7 @@ package dev.tidemark.replica;
 
 import dev.tidemark.log.EpochStart;
 import dev.tidemark.log.LogRead;
-import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.protocol.batch.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.List;
 

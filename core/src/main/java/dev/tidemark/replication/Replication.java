@@ -10,7 +10,7 @@ import dev.tidemark.membership.ControllerChannel;
 import dev.tidemark.metadata.InterBrokerListener;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.RegisteredShards;
-import dev.tidemark.protocol.ShardRouteField;
+import dev.tidemark.protocol.field.ShardRouteField;
 import dev.tidemark.replica.BrokerRegistry;
 import dev.tidemark.replica.Checkpoints;
 import dev.tidemark.replica.FollowerContacts;

@@ -1,11 +1,11 @@
 package dev.tidemark.share;
 
-import dev.tidemark.api.AutoTopicCreation;
-import dev.tidemark.api.records.RecordAccess;
 import dev.tidemark.freshness.RecordResult;
 import dev.tidemark.metadata.EffectiveConfigs;
 import dev.tidemark.peer.BrokerRequests;
 import dev.tidemark.peer.InterBroker;
+import dev.tidemark.records.RecordAccess;
+import dev.tidemark.topic.AutoTopicCreation;
 import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;

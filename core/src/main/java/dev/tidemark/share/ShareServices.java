@@ -2,14 +2,14 @@ package dev.tidemark.share;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.tidemark.api.AutoTopicCreation;
-import dev.tidemark.api.records.RecordAccess;
 import dev.tidemark.group.ShareCoordination;
 import dev.tidemark.metadata.EffectiveConfigs;
 import dev.tidemark.metadata.GroupConfigs;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.partition.PartitionRouter;
 import dev.tidemark.peer.InterBroker;
+import dev.tidemark.records.RecordAccess;
+import dev.tidemark.topic.AutoTopicCreation;
 import kafka.server.share.ShardSharePartition;
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package dev.tidemark.share;
 
-import dev.tidemark.api.AutoTopicCreation;
 import dev.tidemark.group.Detour;
 import dev.tidemark.group.ShareCoordination;
 import dev.tidemark.partition.PartitionRouter;
 import dev.tidemark.peer.BrokerQueues;
 import dev.tidemark.peer.InterBroker;
+import dev.tidemark.topic.AutoTopicCreation;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;

@@ -1,7 +1,7 @@
 package dev.tidemark.share;
 
 import dev.tidemark.log.EpochHistory;
-import dev.tidemark.protocol.PrivateField;
+import dev.tidemark.protocol.field.PrivateField;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -7,7 +7,7 @@ import dev.tidemark.config.AuthorizerConfigs;
 import dev.tidemark.log.Batches;
 import dev.tidemark.node.SimBroker;
 import dev.tidemark.node.SimClient;
-import dev.tidemark.protocol.ReceivedRequest;
+import dev.tidemark.protocol.request.ReceivedRequest;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collections;

@@ -7,7 +7,7 @@ import dev.tidemark.config.AuthorizerConfigs;
 import dev.tidemark.node.SimBroker;
 import dev.tidemark.node.SimClient;
 import dev.tidemark.node.SimExchange;
-import dev.tidemark.protocol.KeyedCollections;
+import dev.tidemark.protocol.request.KeyedCollections;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.node.SimBroker;
-import dev.tidemark.protocol.ReceivedRequest;
+import dev.tidemark.protocol.request.ReceivedRequest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;

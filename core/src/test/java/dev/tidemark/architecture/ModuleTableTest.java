@@ -20,17 +20,19 @@ import java.util.stream.Stream;
 @AnalyzeClasses(packages = "dev.tidemark", importOptions = CoreClasses.class)
 class ModuleTableTest {
   private static final String ROOT = "dev.tidemark.";
+  private static final String COMMON =
+      "env shard protocol protocol.batch protocol.field protocol.request";
   private static final String BASE = "log replica replica.fetch quorum metadata";
 
-  /**
-   * What each package may use besides {@code env}, {@code shard} and {@code protocol}. Only {@code
-   * node} may use everything.
-   */
+  /** What each package may use besides {@link #COMMON}. Only {@code node} may use everything. */
   private static final String TABLE =
       """
       env:
       shard:
       protocol:
+      protocol.batch:
+      protocol.field:
+      protocol.request:
       log:
       replica:        log
       replica.fetch:  log replica
@@ -55,18 +57,19 @@ class ModuleTableTest {
       scrub:          BASE config logdir metrics network partition
       compare:        BASE config membership metrics network partition
       monitor:        BASE compare controller group link metrics network partition scrub
-      api:            acl metadata controller config network logdir membership partition
+      records:        metadata freshness partition
+      topic:          metadata controller config
+      share:          log replica metadata metrics freshness partition peer group records topic
+      api:            acl metadata controller config network logdir membership partition topic
       api.access:     acl api compare network scrub
       api.produce:    log metadata api network partition transaction
       api.fetch:      acl metadata api network partition
-      api.records:    metadata freshness partition
-      share:          log replica metadata metrics freshness partition peer group api api.records
       api.share:      acl metadata api network share
-      api.group:      acl metadata api network group
+      api.group:      acl metadata api network group topic
       api.transaction: metadata api network partition group transaction
-      api.cluster:    acl quorum metadata api network controller
+      api.cluster:    acl quorum metadata api network controller topic
       api.controller: quorum metadata api network controller
-      api.admin:      log metadata api network controller config logdir partition
+      api.admin:      log metadata api network controller config logdir partition topic
       """;
 
   @ArchTest
@@ -161,7 +164,7 @@ class ModuleTableTest {
   private static Stream<String[]> rows() {
     return TABLE
         .lines()
-        .map(line -> line.replace("BASE", BASE) + " env shard protocol")
+        .map(line -> line.replace("BASE", BASE) + " " + COMMON)
         .map(line -> Arrays.stream(line.split("[: ]+")).map(ROOT::concat).toArray(String[]::new));
   }
 

@@ -2,7 +2,7 @@ package dev.tidemark.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.protocol.PrivateField;
+import dev.tidemark.protocol.field.PrivateField;
 import dev.tidemark.virtual.FakeShard;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.common.message.BrokerHeartbeatResponseData;

@@ -6,7 +6,7 @@ import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.ReplicaReport;
 import dev.tidemark.protocol.AdminRequests;
-import dev.tidemark.protocol.SyncedTopicsField;
+import dev.tidemark.protocol.field.SyncedTopicsField;
 import dev.tidemark.virtual.FakeShard;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -3,8 +3,8 @@ package dev.tidemark.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.log.EpochStart;
-import dev.tidemark.protocol.ElectionTargetField;
-import dev.tidemark.protocol.SyncedTopicsField;
+import dev.tidemark.protocol.field.ElectionTargetField;
+import dev.tidemark.protocol.field.SyncedTopicsField;
 import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.config.ConfigResource;

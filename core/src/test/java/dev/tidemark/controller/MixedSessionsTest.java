@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.metadata.BrokerControlConfig;
-import dev.tidemark.protocol.SessionTimeoutField;
+import dev.tidemark.protocol.field.SessionTimeoutField;
 import java.util.Map;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,7 @@ package dev.tidemark.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.protocol.RenewedLeadership;
+import dev.tidemark.protocol.field.RenewedLeadership;
 import org.apache.kafka.common.message.AlterPartitionRequestData;
 import org.apache.kafka.common.message.AlterPartitionResponseData;
 import org.apache.kafka.common.protocol.Errors;

@@ -3,7 +3,7 @@ package dev.tidemark.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.Directory;
-import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;
 import java.nio.ByteBuffer;

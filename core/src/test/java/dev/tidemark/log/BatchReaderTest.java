@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
-import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.protocol.batch.BatchHeader;
 import org.junit.jupiter.api.Test;
 
 class BatchReaderTest {

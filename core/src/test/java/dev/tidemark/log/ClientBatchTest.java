@@ -2,8 +2,8 @@ package dev.tidemark.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.protocol.BatchRules;
-import dev.tidemark.protocol.DecompressionBudget;
+import dev.tidemark.protocol.batch.BatchRules;
+import dev.tidemark.protocol.batch.DecompressionBudget;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.TimestampType;

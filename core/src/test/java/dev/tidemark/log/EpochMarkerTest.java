@@ -2,8 +2,8 @@ package dev.tidemark.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.protocol.EpochMarker;
-import dev.tidemark.protocol.StoredRecords;
+import dev.tidemark.protocol.batch.EpochMarker;
+import dev.tidemark.protocol.batch.StoredRecords;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;

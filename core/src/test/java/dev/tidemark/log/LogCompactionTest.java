@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import dev.tidemark.protocol.BatchHeader;
-import dev.tidemark.protocol.EpochMarker;
+import dev.tidemark.protocol.batch.BatchHeader;
+import dev.tidemark.protocol.batch.EpochMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -3,7 +3,7 @@ package dev.tidemark.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.virtual.DiskFaults.Change;
 import java.io.IOException;
 import java.nio.ByteBuffer;

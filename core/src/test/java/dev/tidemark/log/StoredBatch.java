@@ -1,8 +1,8 @@
 package dev.tidemark.log;
 
-import dev.tidemark.protocol.BatchHeader;
-import dev.tidemark.protocol.BatchRecords;
-import dev.tidemark.protocol.BatchRecords.EndMarker;
+import dev.tidemark.protocol.batch.BatchHeader;
+import dev.tidemark.protocol.batch.BatchRecords;
+import dev.tidemark.protocol.batch.BatchRecords.EndMarker;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,8 +3,8 @@ package dev.tidemark.network;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.metrics.RequestMetrics;
-import dev.tidemark.protocol.LargeRequests;
-import dev.tidemark.protocol.ReceivedRequest;
+import dev.tidemark.protocol.request.LargeRequests;
+import dev.tidemark.protocol.request.ReceivedRequest;
 import dev.tidemark.virtual.FakeShard;
 import dev.tidemark.virtual.FrameBytes;
 import java.nio.ByteBuffer;

@@ -12,7 +12,7 @@ import dev.tidemark.network.ClientConnection;
 import dev.tidemark.network.ClientErrorLogLimiter;
 import dev.tidemark.network.FakeConnection;
 import dev.tidemark.network.HandlerRegistry;
-import dev.tidemark.protocol.DecompressionBudget;
+import dev.tidemark.protocol.batch.DecompressionBudget;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.shard.ShardCalls;
 import dev.tidemark.shard.ShardPlacement;

@@ -2,11 +2,11 @@ package dev.tidemark.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.api.records.RecordAccess;
 import dev.tidemark.freshness.RecordResult;
 import dev.tidemark.log.Batches;
 import dev.tidemark.log.LogConfig;
 import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.records.RecordAccess;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.shard.ShardCalls;
 import dev.tidemark.virtual.FakeShard;

@@ -7,6 +7,7 @@ import dev.tidemark.env.ContainedException;
 import dev.tidemark.env.InboundFrame;
 import dev.tidemark.env.OutboundFrame;
 import dev.tidemark.protocol.PeerConnection.Failure;
+import dev.tidemark.protocol.request.ReceivedRequest;
 import dev.tidemark.virtual.ExceptionTrap;
 import dev.tidemark.virtual.FakeShard;
 import dev.tidemark.virtual.PortCall;

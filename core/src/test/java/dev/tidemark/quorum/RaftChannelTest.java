@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.InboundFrame;
-import dev.tidemark.protocol.ReceivedRequest;
 import dev.tidemark.protocol.ResponseEncoder;
+import dev.tidemark.protocol.request.ReceivedRequest;
 import dev.tidemark.virtual.Scheduler;
 import dev.tidemark.virtual.SimNode;
 import dev.tidemark.virtual.SimShard;

@@ -11,7 +11,7 @@ import dev.tidemark.log.CorruptLogException;
 import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PartitionLog;
-import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.virtual.DiskFaults.Change;
 import dev.tidemark.virtual.DiskFaults.PowerLossError;
 import dev.tidemark.virtual.Scheduler;

@@ -7,7 +7,7 @@ import dev.tidemark.log.ClientBatch;
 import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
-import dev.tidemark.protocol.DecompressionBudget;
+import dev.tidemark.protocol.batch.DecompressionBudget;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualTimers;
 import java.io.IOException;

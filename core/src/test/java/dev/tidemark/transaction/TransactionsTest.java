@@ -13,7 +13,7 @@ import dev.tidemark.node.SimBroker;
 import dev.tidemark.node.SimClient;
 import dev.tidemark.node.SimExchange;
 import dev.tidemark.node.SimFetch;
-import dev.tidemark.protocol.MarkerFields;
+import dev.tidemark.protocol.field.MarkerFields;
 import dev.tidemark.replica.PartitionLeader;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -2,7 +2,6 @@ package dev.tidemark.sim;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.tidemark.api.records.RecordAccess;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.ConfigDefinition;
 import dev.tidemark.config.HeapBudget;
@@ -19,6 +18,7 @@ import dev.tidemark.node.Broker;
 import dev.tidemark.node.NodeControls;
 import dev.tidemark.node.NodeDialers;
 import dev.tidemark.node.NodeInsight;
+import dev.tidemark.records.RecordAccess;
 import dev.tidemark.virtual.SeededRandomness;
 import dev.tidemark.virtual.SimNode;
 import dev.tidemark.virtual.SimShard;

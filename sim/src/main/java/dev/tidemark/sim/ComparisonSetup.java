@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.node.NodeInsight;
-import dev.tidemark.protocol.StoredRecords;
+import dev.tidemark.protocol.batch.StoredRecords;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.sim.check.ClusterChecks;
 import dev.tidemark.sim.check.ReplicaLog;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
-import dev.tidemark.protocol.StoredRecords;
+import dev.tidemark.protocol.batch.StoredRecords;
 import dev.tidemark.sim.check.ReplicaLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -9,7 +9,7 @@ import dev.tidemark.compare.ReplicaDifference.State;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Probe;
 import dev.tidemark.log.PurgeMark;
-import dev.tidemark.protocol.StoredRecords;
+import dev.tidemark.protocol.batch.StoredRecords;
 import dev.tidemark.replica.LostTail;
 import dev.tidemark.replica.LostTails;
 import dev.tidemark.sim.check.ReplicaLog;

@@ -2,7 +2,7 @@ package dev.tidemark.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.protocol.ReceivedRequest;
+import dev.tidemark.protocol.request.ReceivedRequest;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.sim.stage.ReplicaStage;
 import dev.tidemark.sim.stage.StagePlan;

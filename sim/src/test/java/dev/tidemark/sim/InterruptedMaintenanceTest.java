@@ -3,7 +3,7 @@ package dev.tidemark.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.ContainedException;
-import dev.tidemark.protocol.PrivateField;
+import dev.tidemark.protocol.field.PrivateField;
 import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.virtual.ExceptionTrap;
 import dev.tidemark.virtual.PortCall;

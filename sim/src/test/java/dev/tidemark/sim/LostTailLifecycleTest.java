@@ -2,8 +2,8 @@ package dev.tidemark.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.protocol.LostTailField;
-import dev.tidemark.protocol.StoredRecords;
+import dev.tidemark.protocol.batch.StoredRecords;
+import dev.tidemark.protocol.field.LostTailField;
 import dev.tidemark.replica.LostTailEntry;
 import dev.tidemark.replica.LostTailEntry.State;
 import java.io.IOException;

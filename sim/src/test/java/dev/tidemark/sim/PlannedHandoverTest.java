@@ -2,7 +2,7 @@ package dev.tidemark.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.protocol.LostTailField;
+import dev.tidemark.protocol.field.LostTailField;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.sim.stage.ReplicaStage;
 import dev.tidemark.sim.stage.StagePlan;

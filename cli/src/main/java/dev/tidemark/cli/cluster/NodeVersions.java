@@ -1,6 +1,6 @@
 package dev.tidemark.cli.cluster;
 
-import dev.tidemark.protocol.SoftwareVersionField;
+import dev.tidemark.protocol.field.SoftwareVersionField;
 import dev.tidemark.server.call.Caller;
 import dev.tidemark.server.survey.ClusterCalls;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.tidemark.cli.common;
 
 import dev.tidemark.config.InvalidConfigException;
-import dev.tidemark.protocol.PrincipalField;
+import dev.tidemark.protocol.field.PrincipalField;
 import dev.tidemark.server.call.Caller;
 import dev.tidemark.server.config.ConfigFile;
 import dev.tidemark.server.survey.ClusterCalls;

@@ -4,7 +4,7 @@ import dev.tidemark.cli.failover.FailoverPlan.Move;
 import dev.tidemark.protocol.AdminErrors;
 import dev.tidemark.protocol.AdminErrors.Failure;
 import dev.tidemark.protocol.AdminRequests;
-import dev.tidemark.protocol.ElectionTargetField;
+import dev.tidemark.protocol.field.ElectionTargetField;
 import dev.tidemark.server.survey.ClusterCalls;
 import java.io.IOException;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package dev.tidemark.cli.health;
 
 import dev.tidemark.monitor.ReplicaStatus;
-import dev.tidemark.protocol.StoredRecords;
+import dev.tidemark.protocol.batch.StoredRecords;
 import dev.tidemark.server.call.Caller;
 import dev.tidemark.server.survey.BatchFetch;
 import dev.tidemark.server.survey.BrokerReport;

@@ -1,8 +1,8 @@
 package dev.tidemark.cli.losttail;
 
 import dev.tidemark.cli.common.CommandException;
-import dev.tidemark.protocol.StoredRecords;
-import dev.tidemark.protocol.StoredRecords.Stored;
+import dev.tidemark.protocol.batch.StoredRecords;
+import dev.tidemark.protocol.batch.StoredRecords.Stored;
 import dev.tidemark.replica.LostTailEntry;
 import dev.tidemark.replica.LostTailEntry.State;
 import dev.tidemark.server.call.Caller;

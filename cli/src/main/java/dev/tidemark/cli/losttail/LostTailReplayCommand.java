@@ -7,7 +7,7 @@ import dev.tidemark.cli.common.FailureText;
 import dev.tidemark.cli.common.OutputOptions;
 import dev.tidemark.cli.common.TextTable;
 import dev.tidemark.cli.losttail.ReplaySelection.Choice;
-import dev.tidemark.protocol.StoredRecords.Stored;
+import dev.tidemark.protocol.batch.StoredRecords.Stored;
 import dev.tidemark.server.survey.LostTailId;
 import java.io.IOException;
 import java.time.Duration;

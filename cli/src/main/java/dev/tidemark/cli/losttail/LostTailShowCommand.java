@@ -7,7 +7,7 @@ import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.JsonBytes;
 import dev.tidemark.cli.common.OutputOptions;
 import dev.tidemark.cli.common.TextTable;
-import dev.tidemark.protocol.StoredRecords.Stored;
+import dev.tidemark.protocol.batch.StoredRecords.Stored;
 import dev.tidemark.server.survey.LostTailId;
 import java.io.IOException;
 import java.nio.ByteBuffer;

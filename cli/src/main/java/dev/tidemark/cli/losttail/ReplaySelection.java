@@ -1,7 +1,7 @@
 package dev.tidemark.cli.losttail;
 
 import dev.tidemark.cli.common.CommandException;
-import dev.tidemark.protocol.StoredRecords.Stored;
+import dev.tidemark.protocol.batch.StoredRecords.Stored;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;

@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.cli.common.AdminCommand;
 import dev.tidemark.cli.common.CommandException;
-import dev.tidemark.protocol.StoredRecords;
-import dev.tidemark.protocol.StoredRecords.ProducerSequence;
-import dev.tidemark.protocol.StoredRecords.Stored;
+import dev.tidemark.protocol.batch.StoredRecords;
+import dev.tidemark.protocol.batch.StoredRecords.ProducerSequence;
+import dev.tidemark.protocol.batch.StoredRecords.Stored;
 import dev.tidemark.server.call.Caller;
 import dev.tidemark.server.survey.BatchFetch;
 import java.io.IOException;

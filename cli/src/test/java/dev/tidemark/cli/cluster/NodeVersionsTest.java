@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.tidemark.cli.CommandUnderTest;
-import dev.tidemark.protocol.SoftwareVersionField;
+import dev.tidemark.protocol.field.SoftwareVersionField;
 import dev.tidemark.server.Version;
 import dev.tidemark.server.call.Caller;
 import dev.tidemark.server.node.BrokerProcess;

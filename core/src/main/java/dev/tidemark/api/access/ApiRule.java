@@ -4,7 +4,7 @@ import dev.tidemark.acl.Permissions;
 import dev.tidemark.api.Topologies;
 import dev.tidemark.network.AccessRule;
 import dev.tidemark.network.Request;
-import dev.tidemark.protocol.FilteredField;
+import dev.tidemark.protocol.field.FilteredField;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;

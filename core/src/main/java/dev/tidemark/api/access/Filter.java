@@ -2,7 +2,7 @@ package dev.tidemark.api.access;
 
 import dev.tidemark.acl.Permissions;
 import dev.tidemark.network.Request;
-import dev.tidemark.protocol.KeyedCollections;
+import dev.tidemark.protocol.request.KeyedCollections;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

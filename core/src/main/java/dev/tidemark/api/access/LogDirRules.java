@@ -12,7 +12,7 @@ import dev.tidemark.acl.Permissions;
 import dev.tidemark.compare.CompareField;
 import dev.tidemark.network.AccessRule;
 import dev.tidemark.network.Request;
-import dev.tidemark.protocol.LostTailField;
+import dev.tidemark.protocol.field.LostTailField;
 import dev.tidemark.scrub.CheckField;
 import dev.tidemark.scrub.CheckQuery;
 import org.apache.kafka.common.acl.AclOperation;

@@ -9,8 +9,8 @@ import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
 import dev.tidemark.acl.Permissions;
 import dev.tidemark.network.Request;
-import dev.tidemark.protocol.RequestedKeys;
 import dev.tidemark.protocol.TopicLink;
+import dev.tidemark.protocol.request.RequestedKeys;
 import java.util.ArrayList;
 import java.util.Collection;
 import org.apache.kafka.common.Uuid;

@@ -2,10 +2,10 @@ package dev.tidemark.api.admin;
 
 import dev.tidemark.api.ControllerResponder;
 import dev.tidemark.api.ForwardingHandler;
-import dev.tidemark.api.SpaceForPartitions;
 import dev.tidemark.controller.ControllerCalls;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
+import dev.tidemark.topic.SpaceForPartitions;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsResponseData;
 

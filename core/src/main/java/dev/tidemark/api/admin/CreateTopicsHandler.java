@@ -1,12 +1,12 @@
 package dev.tidemark.api.admin;
 
 import dev.tidemark.api.ForwardingHandler;
-import dev.tidemark.api.SpaceForPartitions;
 import dev.tidemark.controller.ControllerCalls;
 import dev.tidemark.env.Reply;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
 import dev.tidemark.partition.OfflinePartitions;
+import dev.tidemark.topic.SpaceForPartitions;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;

@@ -9,7 +9,7 @@ import dev.tidemark.partition.LogDirMoveAccess;
 import dev.tidemark.partition.LogDirMoveAccess.FutureReplica;
 import dev.tidemark.partition.PartitionRouter;
 import dev.tidemark.partition.ReplicaSize;
-import dev.tidemark.protocol.PrivateField;
+import dev.tidemark.protocol.field.PrivateField;
 import dev.tidemark.shard.ShardCalls;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -4,7 +4,7 @@ import dev.tidemark.env.Reply;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
 import dev.tidemark.partition.LostTailAccess;
-import dev.tidemark.protocol.LostTailField;
+import dev.tidemark.protocol.field.LostTailField;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -5,7 +5,7 @@ import dev.tidemark.api.ClusterNodes;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
 import dev.tidemark.network.Steps;
-import dev.tidemark.protocol.KeyedCollections;
+import dev.tidemark.protocol.request.KeyedCollections;
 import java.util.TreeSet;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.internals.Topic;

@@ -6,13 +6,13 @@ import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
 import dev.tidemark.acl.Permissions;
 import dev.tidemark.api.AuthorizedOperations;
-import dev.tidemark.api.AutoTopicCreation;
 import dev.tidemark.api.ClusterNodes;
 import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
 import dev.tidemark.network.Steps;
-import dev.tidemark.protocol.RequestedKeys;
+import dev.tidemark.protocol.request.RequestedKeys;
+import dev.tidemark.topic.AutoTopicCreation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

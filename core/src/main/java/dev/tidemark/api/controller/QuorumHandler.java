@@ -2,7 +2,7 @@ package dev.tidemark.api.controller;
 
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
-import dev.tidemark.protocol.ReceivedRequest;
+import dev.tidemark.protocol.request.ReceivedRequest;
 import dev.tidemark.quorum.RaftMetadataLog;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.FetchSnapshotResponseData;

@@ -1,6 +1,6 @@
 package dev.tidemark.api.fetch;
 
-import dev.tidemark.protocol.RequestLimitException;
+import dev.tidemark.protocol.request.RequestLimitException;
 import java.util.function.IntSupplier;
 import org.apache.kafka.common.message.FetchRequestData;
 

@@ -6,7 +6,7 @@ import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
 import dev.tidemark.partition.OffsetQuery;
 import dev.tidemark.partition.PartitionRouter;
-import dev.tidemark.protocol.ReadPointField;
+import dev.tidemark.protocol.field.ReadPointField;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.Iterator;

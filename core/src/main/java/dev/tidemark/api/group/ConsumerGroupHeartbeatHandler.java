@@ -7,7 +7,7 @@ import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.RandomIds;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
-import dev.tidemark.protocol.RegexLimit;
+import dev.tidemark.protocol.request.RegexLimit;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.Errors;
 

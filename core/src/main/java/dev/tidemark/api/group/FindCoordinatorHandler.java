@@ -1,11 +1,11 @@
 package dev.tidemark.api.group;
 
-import dev.tidemark.api.AutoTopicCreation;
 import dev.tidemark.api.ClusterNodes;
 import dev.tidemark.group.GroupCoordination;
 import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
+import dev.tidemark.topic.AutoTopicCreation;
 import java.util.List;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.InvalidRequestException;

@@ -3,7 +3,7 @@ package dev.tidemark.api.group;
 import dev.tidemark.group.GroupCoordination;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
-import dev.tidemark.protocol.RequestText;
+import dev.tidemark.protocol.request.RequestText;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.UUID;

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNullElse;
 
 import dev.tidemark.acl.Permissions;
 import dev.tidemark.api.AuthorizedOperations;
-import dev.tidemark.api.AutoTopicCreation;
 import dev.tidemark.api.Topologies;
 import dev.tidemark.group.GroupCoordination;
 import dev.tidemark.metadata.ClusterFeatures;
@@ -13,6 +12,7 @@ import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.Steps;
 import dev.tidemark.protocol.ErrorText;
+import dev.tidemark.topic.AutoTopicCreation;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -7,7 +7,7 @@ import dev.tidemark.env.Timers;
 import dev.tidemark.log.TransactionGuard;
 import dev.tidemark.partition.PartitionRouter;
 import dev.tidemark.partition.TransactionalWrite;
-import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.transaction.TransactionVerifier.Mode;
 import dev.tidemark.transaction.WriteVerifier;
 import java.nio.ByteBuffer;

@@ -7,7 +7,7 @@ import dev.tidemark.env.Reply;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
 import dev.tidemark.network.Steps;
-import dev.tidemark.protocol.RegexLimit;
+import dev.tidemark.protocol.request.RegexLimit;
 import dev.tidemark.transaction.TransactionCoordinator;
 import java.util.ArrayList;
 import java.util.Iterator;

@@ -1,6 +1,6 @@
 package dev.tidemark.api.transaction;
 
-import dev.tidemark.protocol.MarkerFields;
+import dev.tidemark.protocol.field.MarkerFields;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;

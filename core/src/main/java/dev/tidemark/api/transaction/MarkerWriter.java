@@ -2,7 +2,7 @@ package dev.tidemark.api.transaction;
 
 import dev.tidemark.group.GroupCoordination;
 import dev.tidemark.partition.PartitionRouter;
-import dev.tidemark.protocol.TransactionMarker;
+import dev.tidemark.protocol.batch.TransactionMarker;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.common.internals.Topic;

@@ -2,7 +2,7 @@ package dev.tidemark.api.transaction;
 
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Probe;
-import dev.tidemark.protocol.TransactionMarker;
+import dev.tidemark.protocol.batch.TransactionMarker;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;

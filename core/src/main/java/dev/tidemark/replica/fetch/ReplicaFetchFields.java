@@ -2,7 +2,7 @@ package dev.tidemark.replica.fetch;
 
 import dev.tidemark.log.EpochStart;
 import dev.tidemark.log.PurgeMark;
-import dev.tidemark.protocol.PrivateField;
+import dev.tidemark.protocol.field.PrivateField;
 import dev.tidemark.replica.AnnouncedRange;
 import dev.tidemark.replica.FollowerFetch;
 import dev.tidemark.replica.PurgeNotice;

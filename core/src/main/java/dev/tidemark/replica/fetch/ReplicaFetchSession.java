@@ -2,8 +2,8 @@ package dev.tidemark.replica.fetch;
 
 import dev.tidemark.env.Timers;
 import dev.tidemark.log.Prefetch;
-import dev.tidemark.protocol.PrivateField;
-import dev.tidemark.protocol.ShardRouteField;
+import dev.tidemark.protocol.field.PrivateField;
+import dev.tidemark.protocol.field.ShardRouteField;
 import dev.tidemark.replica.FollowerFetch;
 import dev.tidemark.replica.ReplicaContext;
 import dev.tidemark.replica.ReplicaRounds;

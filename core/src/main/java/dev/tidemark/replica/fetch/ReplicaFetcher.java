@@ -3,7 +3,7 @@ package dev.tidemark.replica.fetch;
 import dev.tidemark.env.Timers;
 import dev.tidemark.log.EpochEnd;
 import dev.tidemark.protocol.FetchedPartitionData;
-import dev.tidemark.protocol.PrivateField;
+import dev.tidemark.protocol.field.PrivateField;
 import dev.tidemark.replica.FetchPosition;
 import dev.tidemark.replica.FollowerStep;
 import dev.tidemark.replica.LeaderResponse;

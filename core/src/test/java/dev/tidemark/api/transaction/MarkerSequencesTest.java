@@ -2,7 +2,7 @@ package dev.tidemark.api.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.protocol.MarkerFields;
+import dev.tidemark.protocol.field.MarkerFields;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;

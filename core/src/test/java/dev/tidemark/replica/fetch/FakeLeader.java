@@ -3,7 +3,7 @@ package dev.tidemark.replica.fetch;
 import dev.tidemark.env.FileSlice;
 import dev.tidemark.log.LogRead;
 import dev.tidemark.protocol.FetchedPartitionData;
-import dev.tidemark.protocol.PrivateField;
+import dev.tidemark.protocol.field.PrivateField;
 import dev.tidemark.replica.DirectFetch;
 import dev.tidemark.replica.FollowerFetch;
 import dev.tidemark.replica.PartitionLeader;

@@ -1,6 +1,6 @@
 package dev.tidemark.server.dashboard;
 
-import dev.tidemark.protocol.SoftwareVersionField;
+import dev.tidemark.protocol.field.SoftwareVersionField;
 import dev.tidemark.quorum.QuorumVoter;
 import dev.tidemark.server.dashboard.BrokerCalls.Peer;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.tidemark.server.diagnosis;
 
-import dev.tidemark.protocol.PrivateField;
+import dev.tidemark.protocol.field.PrivateField;
 import dev.tidemark.server.contract.Finding.Severity;
 import dev.tidemark.server.survey.BrokerReport;
 import dev.tidemark.server.survey.DiskUsage;

@@ -1,7 +1,7 @@
 package dev.tidemark.server.metrics;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import dev.tidemark.protocol.SoftwareVersionField;
+import dev.tidemark.protocol.field.SoftwareVersionField;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.io.IOException;
 import java.lang.management.GarbageCollectorMXBean;

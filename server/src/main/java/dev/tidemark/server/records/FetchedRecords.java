@@ -3,7 +3,7 @@ package dev.tidemark.server.records;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.tidemark.freshness.RecordResult.Served;
 import dev.tidemark.freshness.StableRange;
-import dev.tidemark.protocol.StoredRecords;
+import dev.tidemark.protocol.batch.StoredRecords;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

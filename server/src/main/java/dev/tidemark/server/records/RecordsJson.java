@@ -7,7 +7,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import dev.tidemark.freshness.Position;
 import dev.tidemark.freshness.RecordResult.Served;
 import dev.tidemark.log.AbortedTxn;
-import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.server.http.HttpException;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;

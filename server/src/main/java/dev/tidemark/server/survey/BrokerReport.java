@@ -2,7 +2,7 @@ package dev.tidemark.server.survey;
 
 import dev.tidemark.monitor.ReplicationSnapshot;
 import dev.tidemark.monitor.SnapshotQuery;
-import dev.tidemark.protocol.PrivateField;
+import dev.tidemark.protocol.field.PrivateField;
 import dev.tidemark.server.call.SnapshotCall;
 import java.io.IOException;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.tidemark.server.survey;
 
 import dev.tidemark.monitor.ReplicaStatus;
 import dev.tidemark.monitor.ReplicationSnapshot;
-import dev.tidemark.protocol.FilteredField;
+import dev.tidemark.protocol.field.FilteredField;
 import dev.tidemark.server.contract.PartitionFacts;
 import java.io.IOException;
 import java.util.ArrayList;

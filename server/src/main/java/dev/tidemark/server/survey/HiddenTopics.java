@@ -1,6 +1,6 @@
 package dev.tidemark.server.survey;
 
-import dev.tidemark.protocol.FilteredField;
+import dev.tidemark.protocol.field.FilteredField;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package dev.tidemark.server.survey;
 
 import dev.tidemark.partition.LostTailAccess;
-import dev.tidemark.protocol.LostTailField;
-import dev.tidemark.protocol.LostTailField.Call;
+import dev.tidemark.protocol.field.LostTailField;
+import dev.tidemark.protocol.field.LostTailField.Call;
 import dev.tidemark.replica.LostTailEntry;
 import dev.tidemark.server.call.Caller;
 import java.io.ByteArrayOutputStream;

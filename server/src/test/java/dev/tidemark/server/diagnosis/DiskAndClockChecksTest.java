@@ -6,7 +6,7 @@ import dev.tidemark.monitor.CommitLatency;
 import dev.tidemark.monitor.DiskTrend;
 import dev.tidemark.monitor.LeaderSummary;
 import dev.tidemark.monitor.ReplicationSnapshot;
-import dev.tidemark.protocol.PrivateField;
+import dev.tidemark.protocol.field.PrivateField;
 import dev.tidemark.replica.Throughput;
 import dev.tidemark.server.contract.Finding;
 import dev.tidemark.server.survey.BrokerReport;

@@ -1,7 +1,7 @@
 package dev.tidemark.sim.check;
 
 import dev.tidemark.log.LogId;
-import dev.tidemark.protocol.ReceivedRequest;
+import dev.tidemark.protocol.request.ReceivedRequest;
 import dev.tidemark.virtual.SentFrame;
 import java.util.ArrayList;
 import java.util.EnumSet;

@@ -2,7 +2,7 @@ package dev.tidemark.sim.check;
 
 import dev.tidemark.log.LogId;
 import dev.tidemark.node.NodeInsight;
-import dev.tidemark.protocol.ReceivedRequest;
+import dev.tidemark.protocol.request.ReceivedRequest;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.sim.ClusterNode;

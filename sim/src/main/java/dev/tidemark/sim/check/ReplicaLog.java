@@ -1,7 +1,7 @@
 package dev.tidemark.sim.check;
 
 import dev.tidemark.env.Directory;
-import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.protocol.batch.BatchHeader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

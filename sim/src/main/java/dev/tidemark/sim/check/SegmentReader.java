@@ -1,7 +1,7 @@
 package dev.tidemark.sim.check;
 
 import dev.tidemark.log.PartitionLog;
-import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.virtual.StoredFiles;
 import dev.tidemark.virtual.VirtualDisk;
 import java.nio.ByteBuffer;

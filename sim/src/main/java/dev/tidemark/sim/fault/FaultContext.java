@@ -1,6 +1,6 @@
 package dev.tidemark.sim.fault;
 
-import dev.tidemark.protocol.ReceivedRequest;
+import dev.tidemark.protocol.request.ReceivedRequest;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.sim.SimulatedCluster;
 import dev.tidemark.virtual.Scheduler;

@@ -2,8 +2,8 @@ package dev.tidemark.sim.fault;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
-import dev.tidemark.protocol.BatchHeader;
-import dev.tidemark.protocol.StoredRecords;
+import dev.tidemark.protocol.batch.BatchHeader;
+import dev.tidemark.protocol.batch.StoredRecords;
 import dev.tidemark.sim.ClusterNode;
 import java.io.IOException;
 import java.nio.ByteBuffer;

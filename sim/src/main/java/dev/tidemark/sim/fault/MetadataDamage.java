@@ -2,7 +2,7 @@ package dev.tidemark.sim.fault;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
-import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.quorum.RefetchMarker;
 import dev.tidemark.quorum.SingleVoterLog;
 import dev.tidemark.sim.ClusterNode;

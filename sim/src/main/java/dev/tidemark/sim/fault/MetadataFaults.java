@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.log.LogId;
 import dev.tidemark.node.NodeInsight;
-import dev.tidemark.protocol.ReceivedRequest;
 import dev.tidemark.protocol.TopicLink;
+import dev.tidemark.protocol.request.ReceivedRequest;
 import dev.tidemark.replica.CommittedPartition;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.sim.ClusterNode;

@@ -4,7 +4,7 @@ import dev.tidemark.log.CompactionHorizon;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.node.NodeInsight;
-import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.scrub.CheckField;

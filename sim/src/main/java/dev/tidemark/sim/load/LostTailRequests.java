@@ -1,7 +1,7 @@
 package dev.tidemark.sim.load;
 
 import dev.tidemark.partition.LostTailAccess;
-import dev.tidemark.protocol.LostTailField;
+import dev.tidemark.protocol.field.LostTailField;
 import dev.tidemark.replica.LostTailEntry;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.tidemark.sim.load;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.tidemark.protocol.ReceivedRequest;
+import dev.tidemark.protocol.request.ReceivedRequest;
 import dev.tidemark.sim.SimulatedCluster;
 import dev.tidemark.sim.check.TransactionHistory;
 import dev.tidemark.virtual.SeededRandomness;

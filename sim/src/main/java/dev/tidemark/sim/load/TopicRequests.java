@@ -1,7 +1,7 @@
 package dev.tidemark.sim.load;
 
 import dev.tidemark.protocol.AdminRequests;
-import dev.tidemark.protocol.ElectionTargetField;
+import dev.tidemark.protocol.field.ElectionTargetField;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.virtual.SeededRandomness;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.log.TailCopy;
 import dev.tidemark.node.NodeInsight;
-import dev.tidemark.protocol.BatchHeader;
+import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.sim.SimulatedCluster;

@@ -1,6 +1,6 @@
 package dev.tidemark.fuzz.generated;
 
-import dev.tidemark.protocol.FilteredField;
+import dev.tidemark.protocol.field.FilteredField;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;

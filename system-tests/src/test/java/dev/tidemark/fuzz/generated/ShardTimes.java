@@ -1,7 +1,7 @@
 package dev.tidemark.fuzz.generated;
 
-import dev.tidemark.protocol.LargeRequests;
-import dev.tidemark.protocol.ReceivedRequest;
+import dev.tidemark.protocol.request.LargeRequests;
+import dev.tidemark.protocol.request.ReceivedRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.tidemark.env.InboundFrame;
 import dev.tidemark.env.OutboundFrame;
-import dev.tidemark.protocol.ReceivedRequest;
 import dev.tidemark.protocol.RequestEncoder;
 import dev.tidemark.protocol.ResponseEncoder;
+import dev.tidemark.protocol.request.ReceivedRequest;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;

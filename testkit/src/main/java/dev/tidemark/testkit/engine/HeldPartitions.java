@@ -2,9 +2,9 @@ package dev.tidemark.testkit.engine;
 
 import dev.tidemark.env.InboundFrame;
 import dev.tidemark.env.OutboundFrame;
-import dev.tidemark.protocol.BatchHeader;
 import dev.tidemark.protocol.FetchedPartitionData;
-import dev.tidemark.protocol.ReceivedRequest;
+import dev.tidemark.protocol.batch.BatchHeader;
+import dev.tidemark.protocol.request.ReceivedRequest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

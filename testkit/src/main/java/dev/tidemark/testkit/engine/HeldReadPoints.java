@@ -2,8 +2,8 @@ package dev.tidemark.testkit.engine;
 
 import dev.tidemark.env.InboundFrame;
 import dev.tidemark.env.OutboundFrame;
-import dev.tidemark.protocol.ReadPointField;
-import dev.tidemark.protocol.ReceivedRequest;
+import dev.tidemark.protocol.field.ReadPointField;
+import dev.tidemark.protocol.request.ReceivedRequest;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;

@@ -2,7 +2,7 @@ package dev.tidemark.testkit.engine;
 
 import dev.tidemark.env.InboundFrame;
 import dev.tidemark.env.OutboundFrame;
-import dev.tidemark.protocol.ReceivedRequest;
+import dev.tidemark.protocol.request.ReceivedRequest;
 import dev.tidemark.testkit.spi.ReplicationHold;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;

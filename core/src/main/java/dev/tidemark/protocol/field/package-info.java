@@ -1,0 +1,5 @@
+/** Tidemark's private fields and names in Kafka's messages. See docs/protocol.md. */
+@NullMarked
+package dev.tidemark.protocol.field;
+
+import org.jspecify.annotations.NullMarked;
