@@ -294,6 +294,23 @@ class FairSharesTest extends ShareGroupFixture {
     assertThat(other.fetch(1)).containsExactly("0-0#1");
   }
 
+  @Test
+  void aClientWithSessionsInManyGroupsLeavesSlotsForAnother() throws IOException {
+    start(1, Map.of("group.share.max.share.sessions", "10", "group.share.max.size", "2"));
+    produce(1);
+    AtomicInteger groups = new AtomicInteger();
+    ShareClient other = memberOf("other", "t");
+    ShareClient greedy =
+        new ShareClient(cluster, "greedy", "t")
+            .with(
+                request ->
+                    request.setGroupId("g" + groups.incrementAndGet()).setShareSessionEpoch(0));
+
+    greedy.until(() -> greedy.fetch(1), List.of("SHARE_SESSION_LIMIT_REACHED")::equals);
+
+    assertThat(other.fetch(1)).containsExactly("0-0#1");
+  }
+
   /** With room for 32 share partitions, 1,310 offsets in flight and 128 KiB of sessions. */
   private void startWithSmallHeap() throws IOException {
     start(1, Map.of());

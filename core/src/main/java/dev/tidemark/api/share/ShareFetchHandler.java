@@ -162,7 +162,8 @@ public final class ShareFetchHandler {
             "The first request of a share session cannot acknowledge records.");
       }
       String connectionId = request.client().connectionId();
-      ShareSession session = sessions.open(member, connectionId, named);
+      ShareSession session =
+          sessions.open(member, connectionId, request.client().principalAndHost(), named);
       request.whenConnectionEnds(() -> sessions.onDisconnect(connectionId));
       return session;
     }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class ShareSession {
   private final Member member;
   private final String connectionId;
+  private final String client;
 
   /** For each partition, whether the next response must list it even without records. */
   private final Map<PartitionId, Boolean> partitions = new LinkedHashMap<>();
@@ -44,9 +45,10 @@ final class ShareSession {
     }
   }
 
-  ShareSession(Member member, String connectionId) {
+  ShareSession(Member member, String connectionId, String client) {
     this.member = member;
     this.connectionId = connectionId;
+    this.client = client;
   }
 
   Member member() {
@@ -55,6 +57,11 @@ final class ShareSession {
 
   String connectionId() {
     return connectionId;
+  }
+
+  /** The principal and host that opened the session. */
+  String client() {
+    return client;
   }
 
   Set<PartitionId> partitions() {

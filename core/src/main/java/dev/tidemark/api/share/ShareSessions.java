@@ -24,6 +24,9 @@ public final class ShareSessions {
   private static final int SESSION_BYTES = 512;
   private static final int PARTITION_BYTES = 160;
 
+  /** A client may hold most slots, since all consumers behind a proxy look like one. */
+  private static final int SESSIONS_PER_FREE_SLOT = 8;
+
   /** Bounds the work of each ShareFetch request. */
   static final int MAX_PARTITIONS = 10_000;
 
@@ -33,6 +36,7 @@ public final class ShareSessions {
   private final int maxSessions;
   private final int maxMembers;
   private final Map<String, Integer> countsByGroup = new HashMap<>();
+  private final Map<String, Integer> countsByClient = new HashMap<>();
   private final GroupBudget bytes;
   private final Map<Member, ShareSession> sessions = new HashMap<>();
   private final Map<String, Set<ShareSession>> byConnection = new HashMap<>();
@@ -53,7 +57,8 @@ public final class ShareSessions {
   }
 
   /** Replaces the member's session, whose locks stay. Throws if a limit is reached. */
-  ShareSession open(Member member, String connectionId, Set<PartitionId> partitions) {
+  ShareSession open(
+      Member member, String connectionId, String client, Set<PartitionId> partitions) {
     ShareSession old = sessions.get(member);
     if (old != null) {
       remove(old);
@@ -62,7 +67,7 @@ public final class ShareSessions {
           .forEach(one -> leave(member, one));
     }
     try {
-      checkSlots(member.group());
+      checkSlots(member.group(), client);
       checkCapacity(member, partitions.size(), bytesOf(member, partitions.size()));
     } catch (ShareSessionLimitReachedException e) {
       if (old != null) {
@@ -70,10 +75,10 @@ public final class ShareSessions {
       }
       throw e;
     }
-    ShareSession session = new ShareSession(member, connectionId);
+    ShareSession session = new ShareSession(member, connectionId, client);
     partitions.forEach(session::add);
     sessions.put(member, session);
-    countsByGroup.merge(member.group(), 1, Integer::sum);
+    count(session, 1);
     byConnection.computeIfAbsent(connectionId, id -> new LinkedHashSet<>()).add(session);
     bytes.add(session.member().group(), bytesOf(member, partitions.size()));
     return session;
@@ -111,7 +116,7 @@ public final class ShareSessions {
   }
 
   /** A session needs no membership, so a group can have more sessions than it may have members. */
-  private void checkSlots(String group) {
+  private void checkSlots(String group, String client) {
     if (sessions.size() >= maxSessions) {
       throw limitReached(
           "The broker has %d share sessions. Raise group.share.max.share.sessions."
@@ -123,6 +128,20 @@ public final class ShareSessions {
           "The group has %d share sessions, and the rest are kept for other groups. Close unused consumers, or raise group.share.max.share.sessions."
               .formatted(held));
     }
+    int ofClient = countsByClient.getOrDefault(client, 0);
+    if (ofClient >= maxMembers
+        && ofClient / SESSIONS_PER_FREE_SLOT >= maxSessions - sessions.size()) {
+      throw limitReached(
+          "This user and host have %d share sessions, and the rest are kept for other clients. Close unused consumers, or raise group.share.max.share.sessions."
+              .formatted(ofClient));
+    }
+  }
+
+  private void count(ShareSession session, int change) {
+    countsByGroup.merge(session.member().group(), change, Integer::sum);
+    countsByGroup.remove(session.member().group(), 0);
+    countsByClient.merge(session.client(), change, Integer::sum);
+    countsByClient.remove(session.client(), 0);
   }
 
   private void checkCapacity(Member member, int partitions, long addedBytes) {
@@ -158,8 +177,7 @@ public final class ShareSessions {
 
   private void remove(ShareSession session) {
     if (sessions.remove(session.member(), session)) {
-      countsByGroup.computeIfPresent(
-          session.member().group(), (group, count) -> count == 1 ? null : count - 1);
+      count(session, -1);
       byConnection.computeIfPresent(
           session.connectionId(), (id, all) -> all.remove(session) && all.isEmpty() ? null : all);
       bytes.add(session.member().group(), -bytesOf(session.member(), session.partitions().size()));
