@@ -83,4 +83,17 @@ class BystanderTest {
     assertThat(violationsAfterMs(5_000)).isEmpty();
     assertThat(judged.bystanderRequests()).isGreaterThan(before + 20);
   }
+
+  @Test
+  void unreadableFilesExcuseOnlyTheirOwnPartition() throws IOException {
+    start("on", ClusterNode::hasStrictLease);
+    var health =
+        new ReplicaHealth(
+            cluster.cluster(), cluster.broker(CONTROLLER).insight()::committed, node -> false);
+
+    cluster.broker(1).machine().denyAccess(path -> path.contains("/" + Bystander.TOPIC + "-0"));
+
+    assertThat(health.of(Bystander.TOPIC)).isNull();
+    assertThat(health.of(Topic.GROUP_METADATA_TOPIC_NAME)).isNotNull();
+  }
 }

@@ -37,6 +37,7 @@ public final class SimNode {
   private @Nullable BiConsumer<SimShard, RuntimeException> failureHandler;
   private @Nullable SeededRandomness pauseDraws;
   private BooleanSupplier lease = () -> false;
+  private Predicate<String> deniedPaths = path -> false;
 
   /**
    * What the process is running: an event of a shard, or one of its background tasks.
@@ -167,7 +168,12 @@ public final class SimNode {
 
   /** Denies the process access to these paths. Checkers can still use them. */
   public void denyAccess(Predicate<String> paths) {
+    deniedPaths = paths;
     disk.faults().failWhere(path -> isInProcessCode && paths.test(path));
+  }
+
+  public boolean isDenied(String path) {
+    return deniedPaths.test(path);
   }
 
   /** Starts running code of the process. */

@@ -149,7 +149,9 @@ public final class ReplicaHealth {
       return null;
     }
     PartitionReplica role = process.replica(topic, 0);
-    return role == null || role.isStopped() ? null : role;
+    return role == null || role.isStopped() || node.machine().isDenied(role.log().dir().path())
+        ? null
+        : role;
   }
 
   private @Nullable PartitionRegistration stateOf(String topic) {
