@@ -56,6 +56,8 @@ final class LogClosing {
     if (state.isSaved()) {
       return false;
     }
+    // The active segment creates its indexes on demand, and a clean start does not rebuild them.
+    state.unsynced.markNamesChanged();
     Segment active = state.segments.active();
     if (active.isAnythingDirty()) {
       active.seal();

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs each pair of operations on a replica of a real broker, and crashes the broker before one
@@ -123,6 +124,19 @@ class ReplicaCrashSweepTest {
     int write = (int) (sweep.seed % STRIDE);
     while (crashAt(sweep, write)) {
       write += STRIDE;
+    }
+  }
+
+  /** The first abort in a segment creates its transaction index, whose name needs a sync too. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aPowerLossAfterACleanShutdownShowsNoAbortedRecord(boolean isSynced) throws IOException {
+    for (int seed = 0; seed < 8; seed++) {
+      SweptReplica replica = new SweptReplica(seed, Role.ONLY_REPLICA, isSynced);
+      replica.abortTransaction();
+      replica.stop();
+
+      replica.losePowerAndCheck(seed);
     }
   }
 

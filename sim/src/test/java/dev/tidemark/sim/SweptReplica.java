@@ -178,9 +178,13 @@ final class SweptReplica {
     cluster.runForMs(CHECKPOINT_MS);
   }
 
-  void restart() {
+  void stop() {
     node().stop();
     cluster.await(node()::isStopped);
+  }
+
+  void restart() {
+    stop();
     node().start();
     awaitFullIsr();
   }
@@ -214,6 +218,7 @@ final class SweptReplica {
   }
 
   void missTombstones() {
+    put("kept0", nextValue());
     whileAway(
         () -> {
           put("kept0", null);
@@ -249,10 +254,16 @@ final class SweptReplica {
     configure("retention.bytes", "-1");
     awaitFullIsr();
     elect(1);
+    if (replicas.size() > 1) {
+      assertThat(log(1).logEndOffset())
+          .as("the end after rejoining")
+          .isGreaterThanOrEqualTo(acknowledgedEnd);
+    }
     written.truncateTo(log(1).logEndOffset());
     checkCompleteLog();
     resumeProducers();
     append();
+    abortTransaction();
     compact();
     checkCompleteLog();
     assertThat(cluster.cluster().failures()).isEmpty();
