@@ -73,6 +73,8 @@ final class Arbitration {
       int votes = 1 + withLeader.size() + withFollower.size() + withNeither;
       callback.accept(new Verdict(loser(), withLeader, withFollower, votes == replicas));
     } else if (!voter.isComparable()
+        || (difference.query().kind() == DigestQuery.Kind.RECORDS
+            && !lanes.apply(voter.brokerId()).comparesRecords())
         || leader.followerEndOffset(voter.brokerId()) < difference.query().endOffset()) {
       checkNextVoter();
     } else {
@@ -92,13 +94,15 @@ final class Arbitration {
             shard,
             difference.offset(),
             leader.followerEndOffset(voter.brokerId()),
+            FollowerAudit.Purpose.RECENT.patienceMs,
             outcome -> {
-              if (!(outcome instanceof Comparison.Match match)) {
+              voter.releaseCompaction();
+              if (!(outcome instanceof Comparison.Match match) || !match.isComplete()) {
                 // Also after a failure: a busy cleaner can keep a difference from being narrowed.
                 compareWithFollower(voter);
                 return;
               }
-              if (match.isComplete() && match.startOffset() <= difference.query().startOffset()) {
+              if (match.startOffset() <= difference.query().startOffset()) {
                 withLeader.add(voter);
               }
               checkNextVoter();
@@ -120,16 +124,13 @@ final class Arbitration {
   }
 
   /**
-   * The voter has not reached the query's horizon, or its cleaner has passed it. The difference may
-   * depend on the horizon, so the leader and the follower are asked again too.
+   * The voter has not reached the query's horizon. The difference may depend on the horizon, so the
+   * leader and the follower are asked again too.
    */
   private void compareAtAnotherHorizon(FollowerProof voter) {
     DigestQuery original = difference.query();
-    boolean isOfRecords = original.kind().isOfRecords();
-    long horizon =
-        isOfRecords
-            ? Comparison.committedEndOffset(leader)
-            : Math.min(original.horizon(), leader.followerEndOffset(voter.brokerId()));
+    boolean isOfRecords = original.kind() == DigestQuery.Kind.RECORDS;
+    long horizon = Math.min(original.horizon(), leader.followerEndOffset(voter.brokerId()));
     DigestQuery query = original.withHorizon(Math.max(original.endOffset(), horizon));
     digest(
         voter,

@@ -70,7 +70,7 @@ public final class CompareField {
       DigestQuery query = digest.query();
       to.put(DIGEST).put(code(query.kind()));
       to.putLong(query.startOffset()).putLong(query.endOffset()).putLong(query.horizon());
-      to.putInt(query.parts()).putInt(query.keyBits()).putInt(query.keySlice());
+      to.putInt(query.parts()).putLong(query.compactedBelow());
     } else if (operation instanceof PeerCall.Confirm confirm) {
       MatchedRange range = confirm.range();
       to.put(CONFIRM).putLong(range.startOffset()).putLong(range.comparedStartOffset());
@@ -113,8 +113,7 @@ public final class CompareField {
                   from.getLong(),
                   from.getLong(),
                   from.getInt(),
-                  from.getInt(),
-                  from.getInt()));
+                  from.getLong()));
       case CONFIRM ->
           new PeerCall.Confirm(
               new MatchedRange(offset(from), offset(from), offset(from), offset(from)));

@@ -14,19 +14,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares a range of a leader's log with one follower's, in windows from the newest offsets to the
- * oldest, and finds the first difference. It compares batch headers until it reaches a window in
- * which compaction has made them differ. For that window and all older offsets it compares live
- * records instead. Runs once, on the leader's shard.
+ * oldest, and finds the first difference. It compares batch headers, and the records of a window in
+ * which compaction has made those differ. For that, the leader raises its compaction mark no
+ * further until both replicas have applied it. Runs once, on the leader's shard.
  */
 final class Comparison {
   private static final int MAX_ATTEMPTS = 6;
   private static final long INITIAL_BACKOFF_MS = 10;
 
-  /**
-   * The maximum number of key slices that one comparison checks. If the keys are split into more,
-   * the starting slice varies between comparisons.
-   */
-  private static final int MAX_SLICES = 16;
+  private static final long MAX_POLL_MS = 5_000;
+
+  /** The longest that a comparison delays the next compaction mark. */
+  static final long MAX_HOLD_MS = 600_000;
 
   sealed interface Outcome {}
 
@@ -34,11 +33,14 @@ final class Comparison {
    * The logs match from {@code startOffset} on. Lower offsets were not requested, or one log has
    * deleted them.
    *
-   * @param isComplete false if a mirror's compacted records could not be compared yet
+   * @param isComplete false if some compacted records could not be compared yet
    */
   record Match(long startOffset, boolean isComplete) implements Outcome {}
 
-  /** The logs first differ at {@code offset}, as the two results of {@code query} show. */
+  /**
+   * The logs first differ at {@code offset}, as the two results of {@code query} show. The receiver
+   * must release compaction.
+   */
   record Difference(long offset, DigestQuery query, RangeDigest own, PeerCall.Result reply)
       implements Outcome {}
 
@@ -60,12 +62,15 @@ final class Comparison {
   private @Nullable DigestQuery differing;
 
   private int attempts;
-  private int slicesLeft;
+
+  /** How long a window waits for the cleaners. Once one has waited in vain, the others do not. */
+  private long patienceMs;
+
+  private long heldSinceMs;
   private boolean isComplete = true;
   private boolean isKnownToDiffer;
-
-  /** Whether a cleaner has run on either log, and may have removed records without a key. */
-  private boolean wasCleaned;
+  private boolean isHolding;
+  private boolean isNarrowing;
 
   Comparison(
       PartitionLeader leader,
@@ -74,7 +79,9 @@ final class Comparison {
       Shard shard,
       long startOffset,
       long endOffset,
+      long patienceMs,
       Consumer<Outcome> callback) {
+    this.patienceMs = patienceMs;
     this.leader = leader;
     this.follower = follower;
     this.lane = lane;
@@ -91,6 +98,7 @@ final class Comparison {
   }
 
   private void nextWindow() {
+    release();
     if (cursor <= startOffset) {
       finishWindows();
       return;
@@ -107,7 +115,8 @@ final class Comparison {
             nextWindow();
           } else if (own.isCompacted() || reply.digest().isCompacted()) {
             Probe.LIVE_RECORDS_COMPARED.reached();
-            startSlices(0);
+            heldSinceMs = shard.clock().monotonicMs();
+            compareRecords(window.startOffset());
           } else {
             differing = window;
             cursor = window.startOffset();
@@ -122,47 +131,76 @@ final class Comparison {
         1, (double) log.sizeInBytes() / Math.max(1, log.logEndOffset() - log.logStartOffset()));
   }
 
-  private void startSlices(int keyBits) {
-    slicesLeft = Math.min(MAX_SLICES, 1 << keyBits);
-    nextSlice(keyBits, Math.floorMod(shard.clock().wallMs(), 1 << keyBits));
-  }
-
-  private void nextSlice(int keyBits, int slice) {
-    if (slicesLeft == 0 || cursor <= startOffset) {
-      finishWindows();
+  private void compareRecords(long windowStart) {
+    long from = Math.max(startOffset, windowStart);
+    if (from >= cursor) {
+      nextWindow();
       return;
     }
-    // The horizon must be above every record that a cleaner may have read.
-    long horizon = Math.max(endOffset, committedEndOffset(leader));
-    if (leader.sourceHorizon() > horizon) {
-      // Waiting would keep the follower out of the ISR, without which the mirror cannot catch up.
-      // But a known difference may be in the skipped range, and a match would erase it.
-      if (isKnownToDiffer && differing == null) {
-        fail(Status.UNAVAILABLE, -1, -1);
-      } else {
-        isComplete = false;
-        finishWindows();
-      }
+    if (!lane.comparesRecords()) {
+      skipTo(startOffset);
       return;
     }
-    Kind kind =
-        leader.log().config().compact() || wasCleaned
-            ? Kind.LIVE_RECORDS
-            : Kind.LIVE_AND_KEYLESS_RECORDS;
-    DigestQuery query = new DigestQuery(kind, startOffset, cursor, horizon, 1, keyBits, slice);
+    isHolding = true;
+    follower.holdCompactionUntil(heldSinceMs + MAX_HOLD_MS);
+    long compactedBelow = leader.log().compaction().loaded().mark().compactedBelow();
+    DigestQuery query = new DigestQuery(Kind.RECORDS, from, cursor, endOffset, 1, compactedBelow);
     compare(
         query,
-        () -> nextSlice(keyBits, slice),
+        () -> compareRecords(from),
         (own, reply) -> {
-          if (kind == Kind.LIVE_AND_KEYLESS_RECORDS && wasCleaned) {
-            startSlices(keyBits);
-          } else if (own.firstDifference(reply.digest()) >= 0) {
-            narrow(query.forPart(0));
+          if (own.firstDifference(reply.digest()) < 0) {
+            cursor = from;
+            nextWindow();
+          } else if (!isKnownToDiffer
+              && (own.isRewritten()
+                  || reply.digest().isRewritten()
+                  || sourceHorizon() > Math.max(from, compactedBelow))) {
+            skipTo(
+                startOffset); // healthy replicas can differ until a mark covers what other cleaners
+            // removed
           } else {
-            slicesLeft--;
-            nextSlice(keyBits, (slice + 1) % (1 << keyBits));
+            narrow(query.forPart(0));
           }
         });
+  }
+
+  /**
+   * A mirror's replicas may have copied the records below this offset before and after the source
+   * compacted them.
+   */
+  private long sourceHorizon() {
+    return leader.link().isPromoted()
+        ? leader.log().endOffsetForEpoch(leader.link().firstEpoch() - 1).endOffsetExclusive()
+        : leader.sourceHorizon();
+  }
+
+  private void awaitCleaners(DigestQuery query, Runnable requery) {
+    long waitedMs = shard.clock().monotonicMs() - heldSinceMs;
+    if (waitedMs < (isKnownToDiffer ? MAX_HOLD_MS : patienceMs)) {
+      shard.timers().schedule(Math.min(MAX_POLL_MS, INITIAL_BACKOFF_MS + waitedMs / 2), requery);
+    } else {
+      patienceMs = 0;
+      skipTo(query.startOffset());
+    }
+  }
+
+  /** A known difference may be in the skipped range, and a match would erase it. */
+  private void skipTo(long offset) {
+    if (isKnownToDiffer && differing == null) {
+      fail(Status.UNAVAILABLE, -1, -1);
+    } else {
+      isComplete = false;
+      cursor = offset;
+      nextWindow();
+    }
+  }
+
+  private void release() {
+    if (isHolding) {
+      isHolding = false;
+      follower.releaseCompaction();
+    }
   }
 
   /** An offset above every record that was committed in this or an earlier epoch. */
@@ -183,6 +221,7 @@ final class Comparison {
    * comparison starts over.
    */
   private void narrow(DigestQuery query) {
+    isNarrowing = true;
     compare(
         query,
         () -> fail(Status.UNAVAILABLE, -1, -1),
@@ -190,7 +229,7 @@ final class Comparison {
           RangeDigest theirs = reply.digest();
           int part = own.firstDifference(theirs);
           if (part < 0
-              || (!query.kind().isOfRecords() && (own.isCompacted() || theirs.isCompacted()))) {
+              || (query.kind() != Kind.RECORDS && (own.isCompacted() || theirs.isCompacted()))) {
             fail(Status.UNAVAILABLE, -1, -1);
           } else if (query.endOffset() - query.startOffset() > 1) {
             narrow(query.forPart(part));
@@ -209,10 +248,7 @@ final class Comparison {
    */
   private void compare(DigestQuery query, Runnable requery, PeerLane.Callback onDigests) {
     long offsets = query.endOffset() - query.startOffset();
-    long bytes =
-        query.kind().isOfRecords()
-            ? leader.log().sizeInBytes()
-            : (long) (offsets * bytesPerOffset());
+    long bytes = (long) (offsets * bytesPerOffset());
     lane.call(
         leader,
         new PeerCall.Digest(query),
@@ -221,15 +257,12 @@ final class Comparison {
           RangeDigest theirs = reply.digest();
           if (!leader.isCurrent(follower)) {
             fail(Status.UNAVAILABLE, -1, -1);
-          } else if (!LocalDigests.isValid(leader, query)) {
-            retry(
-                // The follower may have fetched records that were compacted after the leader's
-                // scan.
-                requery);
+          } else if (!LocalDigests.isValid(leader)) {
+            retry(requery);
           } else if (own.status() == Status.OK && theirs.status() == Status.OK) {
             attempts = 0;
             isKnownToDiffer = reply.differs();
-            wasCleaned |= own.isRewritten() || theirs.isRewritten();
+
             onDigests.onReply(own, reply);
           } else if (own.status() != Status.OK) {
             onNoDigest(own, -1, query, requery, requery);
@@ -252,9 +285,8 @@ final class Comparison {
     } else if (digest.status() == Status.DELETED && digest.logStartOffset() > query.startOffset()) {
       startOffset = Math.max(startOffset, digest.logStartOffset());
       requery.run();
-    } else if (digest.status() == Status.TOO_MANY_KEYS
-        && query.keyBits() < DigestQuery.MAX_KEY_BITS) {
-      startSlices(query.keyBits() + 2);
+    } else if (digest.status() == Status.COMPACTING && !isNarrowing) {
+      awaitCleaners(query, requery);
     } else {
       fail(digest.status(), brokerId, digest.firstOffset());
     }
@@ -269,6 +301,7 @@ final class Comparison {
   }
 
   private void fail(Status status, int brokerId, long offset) {
+    release();
     callback.accept(new Failure(status, brokerId, offset));
   }
 }

@@ -38,11 +38,18 @@ final class FollowerAudit {
   /** The reason for an audit, which determines its range and throttling. */
   enum Purpose {
     /** Compares the range that the follower has not verified, before it joins the ISR. */
-    JOIN,
+    JOIN(2_000),
     /** Compares the range that either replica has not verified. */
-    RECENT,
+    RECENT(60_000),
     /** Compares the whole log. */
-    FULL
+    FULL(Comparison.MAX_HOLD_MS);
+
+    /** How long it waits for the cleaners before it skips a compacted range. */
+    final long patienceMs;
+
+    Purpose(long patienceMs) {
+      this.patienceMs = patienceMs;
+    }
   }
 
   /** The services that an audit needs from its shard. */
@@ -155,12 +162,16 @@ final class FollowerAudit {
             owner.shard(),
             startOffset,
             endOffset,
+            purpose.patienceMs,
             outcome -> {
               if (!leader.isCurrent(follower)) {
                 end();
               } else if (outcome instanceof Comparison.Match match) {
+                // What a joining follower skips stays unverified, and so is compared soon.
+                boolean verifies = match.isComplete() || purpose != Purpose.JOIN;
                 onMatch(
-                    new MatchedRange(startOffset, match.startOffset(), endOffset, stableOffset));
+                    new MatchedRange(
+                        startOffset, match.startOffset(), endOffset, verifies ? stableOffset : 0));
               } else if (outcome instanceof Comparison.Difference difference) {
                 onDifference(difference);
               } else if (outcome instanceof Comparison.Failure failure) {
@@ -206,6 +217,7 @@ final class FollowerAudit {
             brokerId -> owner.lane(brokerId, Purpose.RECENT),
             owner.shard(),
             verdict -> {
+              follower.releaseCompaction();
               if (!leader.isCurrent(follower)) {
                 end();
               } else if (verdict.loser() == Arbitration.Loser.LEADER) {

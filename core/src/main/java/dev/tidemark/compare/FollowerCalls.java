@@ -1,5 +1,6 @@
 package dev.tidemark.compare;
 
+import dev.tidemark.log.DigestQuery;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.RangeDigest;
 import dev.tidemark.log.RangeDigest.Status;
@@ -39,6 +40,12 @@ public final class FollowerCalls {
       callback.accept(reply(follower, RangeDigest.of(Status.OK)));
     } else if (follower.isTruncating()) {
       callback.accept(PeerCall.Result.none(Status.UNAVAILABLE));
+    } else if (digest.query().kind() == DigestQuery.Kind.LIVE_RECORDS
+        || digest.query().kind() == DigestQuery.Kind.LIVE_AND_KEYLESS_RECORDS) {
+      // A leader of 0.2.0 skips a deleted range. With any other status it would never admit this
+      // follower.
+      Status status = follower.marks().differs() ? Status.UNAVAILABLE : Status.DELETED;
+      callback.accept(reply(follower, RangeDigest.of(status, digest.query().endOffset(), -1)));
     } else {
       digests.digest(follower, digest.query(), result -> callback.accept(reply(follower, result)));
     }

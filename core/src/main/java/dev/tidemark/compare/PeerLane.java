@@ -4,6 +4,7 @@ import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.RangeDigest;
 import dev.tidemark.log.RangeDigest.Status;
+import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.protocol.PeerConnection;
 import dev.tidemark.replica.PartitionLeader;
@@ -105,6 +106,11 @@ final class PeerLane {
       context.shard.timers().schedule(0, this::send);
       isBusy = true;
     }
+  }
+
+  /** Whether the broker's release computes digests of compacted records. */
+  boolean comparesRecords() {
+    return ClusterFeatures.supportsCompactionMarks(context.view.image(), brokerId);
   }
 
   void stop() {

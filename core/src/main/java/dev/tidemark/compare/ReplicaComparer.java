@@ -70,7 +70,6 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
       MetadataView view,
       Dialer dialer,
       LedPartitionCalls controller,
-      LargeScans largeScans,
       BiConsumer<LogId, Long> onDamage) {
     this.context =
         new PeerLane.Context(
@@ -79,7 +78,7 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
             view,
             dialer,
             config.cluster().interBrokerListener(),
-            new LocalDigests(shard, largeScans, onDamage));
+            new LocalDigests(onDamage));
     this.partitions = partitions;
     this.withdrawals = new Withdrawals(config.nodeId(), shard.timers(), view, controller);
     this.differences = new Differences(config.nodeId(), shard.clock(), view);

@@ -13,7 +13,6 @@ public record HeapBudget(long maxBytes) {
   private static final int PRODUCER_BYTES = 256;
 
   private static final int HEAP_BYTES_PER_OPEN_LOG = 64 << 10;
-  private static final int HEAP_BYTES_PER_LARGE_SCAN = 192 << 20;
   private static final int MIN_OPEN_LOGS = 2_000;
   private static final int MIN_SHARE_BYTES = 512 << 10;
 
@@ -42,11 +41,6 @@ public record HeapBudget(long maxBytes) {
   public int maxOpenLogs() {
     long fitting = maxBytes / HEAP_BYTES_PER_OPEN_LOG;
     return (int) Math.max(MIN_OPEN_LOGS, Math.min(MAX_OPEN_LOGS, fitting));
-  }
-
-  /** The limit on comparisons that hold up to 12 MiB of keys each, across all shards. */
-  public long maxLargeScans() {
-    return Math.max(1, maxBytes / HEAP_BYTES_PER_LARGE_SCAN);
   }
 
   long dedupeBufferBytes() {

@@ -29,6 +29,7 @@ public final class ActiveLogs {
   private final TreeSet<Deadline> due = new TreeSet<>();
   private final Set<PartitionLog> uncompacted = new LinkedHashSet<>();
   private long dueCounter;
+  private Runnable cleanerWakeup = () -> {};
 
   /** Allows {@code maxOpen} logs, at least 1, to have open files at a time. */
   public ActiveLogs(int maxOpen) {
@@ -133,9 +134,20 @@ public final class ActiveLogs {
   }
 
   private void addIfCompacted(PartitionLog log) {
-    if (log.config().compact()) {
+    if (log.config().compact()
+        || !log.manifest().loaded().compaction().isApplied(log.logStartOffset())) {
       uncompacted.add(log);
     }
+  }
+
+  /** Sets what runs when a log gets a compaction mark from another replica. */
+  public void setCleanerWakeup(Runnable wakeup) {
+    cleanerWakeup = wakeup;
+  }
+
+  void onCompactionDue(PartitionLog log) {
+    uncompacted.add(log);
+    cleanerWakeup.run();
   }
 
   /**

@@ -6,6 +6,7 @@ import dev.tidemark.env.Background;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Probe;
 import dev.tidemark.env.Reply;
+import dev.tidemark.log.manifest.LogEditor;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +24,8 @@ import org.slf4j.LoggerFactory;
 final class BackgroundFiles {
   private static final Logger LOG = LoggerFactory.getLogger(BackgroundFiles.class);
 
+  private static final String MANIFESTS = "manifests";
+
   enum Renaming {
     RETENTION,
     COMPACTION,
@@ -35,6 +38,7 @@ final class BackgroundFiles {
   private @Nullable SegmentRoll roll;
   private @Nullable SegmentRoll abandoned;
   private @Nullable Segment overfilled;
+  private boolean isCommitting;
 
   /** The number of truncations, and of those whose renames any thread has completed. */
   private int truncations;
@@ -45,6 +49,30 @@ final class BackgroundFiles {
     this.log = log;
     this.status = status;
     this.background = background;
+  }
+
+  /** Commits the edits that nothing waits for. After a failure, a later commit includes them. */
+  void commitManifest() {
+    LogEditor manifest = log.manifest();
+    if (isCommitting || manifest.isCommitted() || status.isClosedOrFailed()) {
+      return;
+    }
+    background.run(
+        MANIFESTS,
+        () -> {
+          manifest.commit();
+          return manifest;
+        },
+        Reply.whenDone(
+            failure -> {
+              isCommitting = false;
+              if (failure == null) {
+                commitManifest();
+              } else {
+                LOG.debug("Cannot write the manifest of {} yet", log.id(), failure);
+              }
+            }));
+    isCommitting = true;
   }
 
   boolean isRolling() {

@@ -1,18 +1,21 @@
 package dev.tidemark.log;
 
+import dev.tidemark.log.manifest.LogEdit;
+import dev.tidemark.log.manifest.LogEditor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One compaction pass over one log, in bounded steps. It first builds the offset map of the dirty
  * section, and then rewrites all segments up to the section's end without the superseded records.
  * Steps run one at a time in the background. Between steps, the shard swaps in each finished
- * segment ({@link Compaction#replaceSegments}).
+ * segment ({@link Compaction#onStep}).
  */
 public final class Cleaner {
   /** Rewritten batches can grow, and a segment cannot exceed 2 GiB. */
@@ -20,7 +23,7 @@ public final class Cleaner {
 
   private final CleaningPlan plan;
   private final CleanerBounds bounds;
-  private final Purge purge;
+  private final LogEditor manifest;
   private final BatchReader reader;
   private final OffsetMap map;
   private final KeyScan scan;
@@ -32,9 +35,9 @@ public final class Cleaner {
   private @Nullable SegmentRewrite rewrite;
   private @Nullable CleanedSegment ready;
 
-  Cleaner(CleaningPlan plan, CleanerBounds bounds, Purge purge) {
+  Cleaner(CleaningPlan plan, CleanerBounds bounds, LogEditor manifest) {
     this.plan = plan;
-    this.purge = purge;
+    this.manifest = manifest;
     this.bounds = bounds;
     this.reader = new BatchReader(bounds.ioBufferBytes(), plan.rules());
     this.map = new OffsetMap(maxKeys(plan, bounds), bounds.loadFactor());
@@ -49,7 +52,7 @@ public final class Cleaner {
   private static int maxKeys(CleaningPlan plan, CleanerBounds bounds) {
     long fit =
         (long) ((double) bounds.dedupeBufferBytes() / OffsetMap.ENTRY_BYTES * bounds.loadFactor());
-    long offsets = plan.section().endOffsetExclusive() - plan.section().firstDirtyOffset();
+    long offsets = plan.endOffset() - plan.firstDirtyOffset();
     return (int) Math.max(1, Math.min(Math.min(fit, offsets), Integer.MAX_VALUE / 32));
   }
 
@@ -57,6 +60,8 @@ public final class Cleaner {
   public enum Progress {
     /** More steps must follow. */
     MORE,
+    /** The next segment lacks tombstones or markers, which the manifest must show first. */
+    PURGED,
     /** A segment is ready to be swapped in, and more steps must follow. */
     SEGMENT_READY,
     /** The pass is complete. */
@@ -73,10 +78,14 @@ public final class Cleaner {
   }
 
   private Progress stepOrThrow(int maxBytes) throws IOException {
+    manifest.commit();
+    if (ready != null) {
+      return Progress.SEGMENT_READY;
+    }
     if (!scanned) {
       scanned = !scan.step(maxBytes);
       if (scanned) {
-        CompactionHorizon.raise(plan);
+
         groupSegments();
       }
       return Progress.MORE;
@@ -92,14 +101,7 @@ public final class Cleaner {
       }
       current =
           new SegmentRewrite(
-              plan,
-              next,
-              map,
-              scan.endOffset(),
-              reader,
-              transactions,
-              purge,
-              bounds.ioBufferBytes());
+              plan, next, map, scan.endOffset(), reader, transactions, bounds.ioBufferBytes());
       rewrite = current;
       finished = false;
       current.start();
@@ -111,7 +113,7 @@ public final class Cleaner {
     ready = written;
     bytesWritten += written.summary().size();
     finished = true;
-    return Progress.SEGMENT_READY;
+    return current.purge().removedEndOffset() > 0 ? Progress.PURGED : Progress.SEGMENT_READY;
   }
 
   /** Groups adjacent segments that fit into one. */
@@ -139,7 +141,25 @@ public final class Cleaner {
     }
   }
 
-  public CleanedSegment takeReady() {
+  /** Call after {@link Progress#PURGED}. */
+  LogEdit purge() {
+    return Objects.requireNonNull(rewrite).purge();
+  }
+
+  /** Call after {@link Progress#DONE}. */
+  LogEdit result(long nowMs) {
+    return new LogEdit.FinishPass(scan.endOffset(), plan.purgedBelow(), nowMs);
+  }
+
+  /** The size of the segments that the pass rewrites. */
+  public long sourceBytes() {
+    return plan.sources().stream()
+        .filter(one -> one.baseOffset() < scan.endOffset())
+        .mapToLong(CleaningPlan.Source::size)
+        .sum();
+  }
+
+  CleanedSegment takeReady() {
     CleanedSegment segment = ready;
     if (segment == null) {
       throw new IllegalStateException("No segment of " + plan.id() + " is ready");

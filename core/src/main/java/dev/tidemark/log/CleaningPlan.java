@@ -1,6 +1,7 @@
 package dev.tidemark.log;
 
 import dev.tidemark.env.Directory;
+import dev.tidemark.log.manifest.CompactionState;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The input of a compaction pass: a snapshot of the log's state, taken on its shard.
  *
- * @param sources the segments up to the end of the dirty section
+ * @param sources the segments that start below the mark
  * @param aborted the aborted transactions of the whole log, sorted by first offset
  * @param lastBatches each producer's last batch, by producer id
  * @param truncations how often the log has been truncated. Segment sizes alone do not reveal a
@@ -22,7 +23,8 @@ record CleaningPlan(
     LogId id,
     Directory dir,
     LogConfig config,
-    DirtySection section,
+    CompactionState before,
+    long firstDirtyOffset,
     List<Source> sources,
     List<AbortedTxn> aborted,
     Map<Long, LastBatch> lastBatches,
@@ -31,6 +33,17 @@ record CleaningPlan(
     long expiryMs,
     LeaderEpochs epochs,
     @Nullable StoredBatchRules rules) {
+
+  long endOffset() {
+    return before.mark().compactedBelow();
+  }
+
+  /**
+   * A tombstone goes only in a later pass than its values, so that no copy gets them without it.
+   */
+  long purgedBelow() {
+    return Math.min(before.mark().purgedBelow(), before.cleanBelow());
+  }
 
   /** The aborted transactions whose markers are in the range, in marker order. */
   List<AbortedTxn> abortedByMarker(long firstOffset, long lastOffset) {

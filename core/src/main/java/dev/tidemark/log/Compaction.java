@@ -3,116 +3,83 @@ package dev.tidemark.log;
 import dev.tidemark.env.Directory;
 import dev.tidemark.log.CleaningPlan.LastBatch;
 import dev.tidemark.log.CleaningPlan.Source;
+import dev.tidemark.log.manifest.CompactionMark;
+import dev.tidemark.log.manifest.CompactionState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.util.stream.IntStream;
 
 /**
- * The part of compaction that runs on the log's shard: finds the dirty section, and replaces old
- * segments with cleaned ones.
+ * The part of a compaction pass that runs on the log's shard: plans it from the log's mark, and
+ * replaces old segments with cleaned ones. Stateless.
  */
 public final class Compaction {
+  /** What applying the mark needs next. */
+  public enum Need {
+    /** The mark is applied. */
+    NOTHING,
+    /** The replica has not committed the records that the mark was decided on. */
+    RECORDS,
+    /** The mark is inside the active segment, since the leader's segments roll elsewhere. */
+    ROLL,
+    /** A power loss could remove a record or marker for which an older record is about to go. */
+    FLUSH,
+    PASS
+  }
+
+  private final CompactionMarks marks;
   private final LogState state;
-  private final LogReader reader;
   private final LogActivity activity;
   private final LogStatus status;
 
-  Compaction(LogState state, LogReader reader, LogActivity activity, LogStatus status) {
+  Compaction(CompactionMarks marks, LogState state, LogActivity activity, LogStatus status) {
+    this.marks = marks;
     this.state = state;
-    this.reader = reader;
     this.activity = activity;
     this.status = status;
   }
 
-  /**
-   * Returns the section to compact, or null if there is none. A {@code firstDirtyOffset} outside
-   * the log is replaced by the log start offset.
-   */
-  public @Nullable DirtySection dirtySection(long firstDirtyOffset, long highWatermark)
-      throws IOException {
-    if (status.isClosedOrFailed() || state.segments.count() == 1) {
-      return null;
+  public Need need(long highWatermark) throws IOException {
+    if (status.isClosedOrFailed() || marks.current().isApplied(state.logStartOffset)) {
+      return Need.NOTHING;
     }
-    try {
-      return dirtySectionBelow(firstDirtyOffset, highWatermark);
-    } finally {
-      activity.trackOpenFiles();
+    CompactionMark mark = marks.current().mark();
+    if (highWatermark < mark.horizon()
+        || state.lastStableOffset(highWatermark) < mark.compactedBelow()) {
+      return Need.RECORDS;
     }
+    int last = state.segments.floor(mark.compactedBelow() - 1);
+    if (last == state.segments.count() - 1) {
+      return Need.ROLL;
+    }
+    boolean isSynced =
+        state.flushes.syncedEndOffset() >= mark.horizon()
+            && state.flushes.recoveryPoint() >= state.segments.endOffset(last, state.logEndOffset)
+            && IntStream.rangeClosed(0, last).noneMatch(i -> state.segments.get(i).isDirty());
+    return isSynced ? Need.PASS : Need.FLUSH;
+  }
+
+  /** Starts the roll of a served log in the background, unless it must wait for a truncation. */
+  public void startRoll() {
+    BackgroundFiles background = Objects.requireNonNull(state.background);
+    background.onOverfilled(state.segments.active());
+    background.rollIfOverfilled();
   }
 
   /**
-   * Starts a pass, whose steps run in the background. The log must be synced up to {@link
-   * DirtySection#mustBeSyncedTo}.
+   * Starts a pass, whose steps run in the background. Call at {@link Need#PASS}.
    *
    * @param isReplicated if true, a batch with a damaged offset or leader epoch fails the pass.
    *     Compaction would move the batch, and the scrubber can repair it only at its original
    *     position
    */
-  public Cleaner clean(
-      DirtySection section, CleanerBounds bounds, Purge purge, boolean isReplicated)
-      throws IOException {
-    if (state.flushes.syncedEndOffset() < section.mustBeSyncedTo()) {
-      throw new IllegalStateException(
-          state.id
-              + " is synced up to "
-              + state.flushes.syncedEndOffset()
-              + " only, too low for "
-              + section);
-    }
+  public Cleaner start(CleanerBounds bounds, boolean isReplicated) throws IOException {
     activity.touch();
-    state.compactionProgress.onPassStarted(state.logEndOffset);
-    return new Cleaner(plan(section, isReplicated), bounds, purge);
-  }
-
-  /** Starts a pass for a log that has no other replica. */
-  public Cleaner clean(DirtySection section, CleanerBounds bounds, Purge purge) throws IOException {
-    return clean(section, bounds, purge, false);
-  }
-
-  /**
-   * Starts a pass for a log that has no other replica, with no limit on the removal of tombstones.
-   */
-  public Cleaner clean(DirtySection section, CleanerBounds bounds) throws IOException {
-    return clean(
-        section, bounds, new Purge(PurgeMark.read(state.dir, state.logEndOffset), Long.MAX_VALUE));
-  }
-
-  /**
-   * The first dirty offset as reported to {@link #markCompacted} and lowered by truncations; -1 if
-   * unknown.
-   */
-  public long cleanEndOffset() {
-    return state.compactionProgress.offset();
-  }
-
-  /**
-   * Whether batches with offset gaps may have been appended to the segment of {@code offset} or a
-   * later one. Looks for one file per segment.
-   */
-  public boolean mayHaveGapsFrom(long offset) throws IOException {
-    for (int i = Math.max(0, state.segments.floor(offset)); i < state.segments.count(); i++) {
-      if (SegmentMarkers.isSparse(state.dir, state.segments.get(i).baseOffset())) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  /** The log's {@link CompactionHorizon}, or 0 if it has none. Reads a file. */
-  public long horizon() throws IOException {
-    return CompactionHorizon.read(state.dir, state.epochs, state.logEndOffset);
-  }
-
-  /**
-   * Records that the log is compacted below {@code endOffsetExclusive}, by a finished pass or
-   * according to the checkpoint. The offset is capped at the lowest log end offset since that pass
-   * started or the log was opened.
-   */
-  public void markCompacted(long endOffsetExclusive) {
-    state.compactionProgress.onCompacted(endOffsetExclusive);
+    return new Cleaner(plan(marks.current(), isReplicated), bounds, state.manifest);
   }
 
   /**
@@ -124,15 +91,24 @@ public final class Compaction {
   }
 
   /**
-   * Replaces the source segments with a cleaned one. The old files are only renamed: see {@link
+   * Applies the result of a step. Replaced files are only renamed: see {@link
    * PartitionLog#takeFilesToDelete}.
    *
    * @return false if the log has changed, in which case the pass must be abandoned
    */
-  public boolean replaceSegments(CleanedSegment cleaned) throws IOException {
-    if (status.isClosedOrFailed()) {
+  public boolean onStep(Cleaner cleaner, Cleaner.Progress progress) throws IOException {
+    if (status.isClosedOrFailed() || cleaner.truncations() != state.truncations) {
       return false;
     }
+    if (progress == Cleaner.Progress.PURGED) {
+      state.manifest.apply(cleaner.purge());
+    } else if (progress == Cleaner.Progress.DONE) {
+      state.edit(cleaner.result(state.clock.wallMs()));
+    }
+    return progress != Cleaner.Progress.SEGMENT_READY || replaceSegments(cleaner.takeReady());
+  }
+
+  private boolean replaceSegments(CleanedSegment cleaned) throws IOException {
     activity.touch();
     try {
       return swapIn(cleaned);
@@ -143,73 +119,12 @@ public final class Compaction {
     }
   }
 
-  /**
-   * Computes the dirty section. It includes only whole segments that are below the last stable
-   * offset and also below the recovery point, so that only synced data is compacted.
-   */
-  private @Nullable DirtySection dirtySectionBelow(long firstDirty, long highWatermark)
-      throws IOException {
-    long bound = Math.min(state.lastStableOffset(highWatermark), state.flushes.recoveryPoint());
-    boolean isInLog = firstDirty >= state.logStartOffset && firstDirty <= state.logEndOffset;
-    long first = isInLog ? firstDirty : state.logStartOffset;
-    long nowMs = state.clock.expiryMs();
-    long clean = 0;
-    long dirty = 0;
-    long end = first;
-    boolean overdue = false;
-    for (int i = 0; i < state.segments.count() - 1; i++) {
-      Segment segment = state.segments.get(i);
-      long segmentEnd = state.segments.endOffset(i, state.logEndOffset);
-      if (segmentEnd > bound || segment.isDirty() || isTooYoung(segment, nowMs)) {
-        break;
-      }
-      if (segmentEnd <= first) {
-        clean += segment.size();
-      } else {
-        overdue |= dirty == 0 && isOverdue(segment, nowMs);
-        dirty += segment.size();
-        end = segmentEnd;
-      }
-    }
-    return dirty == 0
-            || mayHaveUncommittedMarker(highWatermark)
-            || hasUncommittedAbort(end, highWatermark)
-        ? null
-        : new DirtySection(first, end, clean, dirty, overdue, highWatermark, state.logEndOffset);
-  }
-
-  /**
-   * Whether a transaction below {@code endOffset} has an abort marker that may yet be truncated.
-   * The last stable offset misses that after a restart, since summaries list only open
-   * transactions.
-   */
-  private boolean hasUncommittedAbort(long endOffset, long highWatermark) throws IOException {
-    return highWatermark < state.logEndOffset
-        && !reader.abortedTransactions(highWatermark, endOffset).isEmpty();
-  }
-
-  /** No index lists commit markers, so any offset from before a restart may be one. */
-  private boolean mayHaveUncommittedMarker(long highWatermark) {
-    return highWatermark < state.compactionProgress.restoredEndOffset()
-        && state.producers.sorted().stream().anyMatch(window -> window.coordinatorEpoch() >= 0);
-  }
-
-  private boolean isTooYoung(Segment segment, long nowMs) throws IOException {
-    long lagMs = state.config.minCompactionLagMs();
-    return lagMs > 0 && nowMs - segment.largestTimestampMs() < lagMs;
-  }
-
-  private boolean isOverdue(Segment segment, long nowMs) throws IOException {
-    long lagMs = state.config.maxCompactionLagMs();
-    return lagMs < Long.MAX_VALUE && nowMs - segment.firstMs() > lagMs;
-  }
-
-  private CleaningPlan plan(DirtySection section, boolean isReplicated) throws IOException {
+  private CleaningPlan plan(CompactionState progress, boolean isReplicated) throws IOException {
     List<Source> sources = new ArrayList<>();
     for (int i = 0; i < state.segments.count() - 1; i++) {
       Segment segment = state.segments.get(i);
       long end = state.segments.endOffset(i, state.logEndOffset);
-      if (end <= section.endOffsetExclusive() && segment.size() > 0) {
+      if (segment.baseOffset() < progress.mark().compactedBelow() && segment.size() > 0) {
         sources.add(new Source(segment.baseOffset(), segment.size(), end));
       }
     }
@@ -225,9 +140,11 @@ public final class Compaction {
         state.id,
         state.dir,
         state.config,
-        section,
+        progress,
+        Math.max(progress.cleanBelow(), state.logStartOffset),
         sources,
-        reader.abortedTransactions(state.segments.first().baseOffset(), state.logEndOffset),
+        new LogReader(state)
+            .abortedTransactions(state.segments.first().baseOffset(), state.logEndOffset),
         lastBatches,
         state.truncations,
         state.clock.wallMs(),
@@ -245,7 +162,7 @@ public final class Compaction {
    */
   private boolean swapIn(CleanedSegment cleaned) throws IOException {
     int first = indexOf(cleaned.sources());
-    if (first < 0 || cleaned.truncations() != state.truncations) {
+    if (first < 0) {
       return false;
     }
     int last = first + cleaned.sources().size() - 1;
@@ -260,9 +177,7 @@ public final class Compaction {
         cleaned.sources().size(),
         Segment.resumed(state.dir, cleaned.summary(), state.clock.wallMs()));
     state.clearPositionCache();
-    if (cleaned.purgeMark() != null) {
-      state.compactionProgress.onPurged();
-    }
+
     List<String> snapshots = removeSnapshots(end);
     state.rename(
         BackgroundFiles.Renaming.COMPACTION, sources, dir -> swapFiles(dir, cleaned, snapshots));

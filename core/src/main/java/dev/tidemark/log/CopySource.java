@@ -1,6 +1,8 @@
 package dev.tidemark.log;
 
 import dev.tidemark.env.SuggestedCommand;
+import dev.tidemark.log.manifest.LogEdit;
+import dev.tidemark.log.manifest.ReplicaManifest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -16,7 +18,7 @@ public final class CopySource {
   private final LogView view;
   private final long startOffset;
   private final int truncations;
-  private final int purges;
+  private final ReplicaManifest atStart;
 
   /** Call on the log's shard. Does no I/O. */
   public CopySource(PartitionLog log) {
@@ -25,11 +27,12 @@ public final class CopySource {
     this.view = log.view();
     this.startOffset = state.logStartOffset;
     this.truncations = state.truncations;
-    this.purges = state.compactionProgress.purges();
+    this.atStart = state.manifest.loaded();
   }
 
   /** Empties the copy, and gives it the producer state as of the log start offset. */
   public void start(PartitionLog copy) throws IOException {
+
     LogState replayed = view.read(this::replayToFirstBatch);
     if (replayed == null) {
       throw new IOException("the producer state of " + log.id() + " cannot be read");
@@ -77,9 +80,10 @@ public final class CopySource {
    * have a record and never get the tombstone or marker that cancels it. Call on the shard.
    */
   public boolean isCopyOutdated(long copyEndOffset) {
+
     return state.truncations != truncations
         || state.logStartOffset > nextOffset(copyEndOffset)
-        || state.compactionProgress.purges() != purges;
+        || !atStart.purged().equals(state.manifest.loaded().purged());
   }
 
   /** Reads the batches that follow the copy's end. Call on the thread that owns the source log. */
@@ -94,10 +98,14 @@ public final class CopySource {
   }
 
   /**
-   * Gives the finished copy all of the source's leader epochs, including those that end below the
-   * log start offset.
+   * Gives the finished copy the source's manifest and all its leader epochs, including those that
+   * end below the log start offset.
    */
-  public void finish(PartitionLog copy) {
+  public void finish(PartitionLog copy) throws IOException {
+
+    copy.manifest().apply(new LogEdit.FinishMove(state.manifest.current(), atStart.compaction()));
+    copy.manifest().apply(new LogEdit.SetStart(state.logStartOffset));
+    copy.manifest().commit();
     copy.state().epochs = LeaderEpochs.of(state.epochs.startsBelow(state.logEndOffset));
     copy.state().epochs.markChanged();
   }

@@ -6,20 +6,11 @@ package dev.tidemark.log;
  *
  * @param horizon at least {@code endOffset}; markers and records at or above it are ignored
  * @param parts the number of equal parts of the range, each with its own sum
- * @param keyBits for a digest of records, the number of bits of a key's hash that must equal {@code
- *     keySlice} for the key to be included
- * @param keySlice the value of those bits
+ * @param compactedBelow for {@code RECORDS}, the compaction mark that the log must have applied
  */
 public record DigestQuery(
-    Kind kind,
-    long startOffset,
-    long endOffset,
-    long horizon,
-    int parts,
-    int keyBits,
-    int keySlice) {
+    Kind kind, long startOffset, long endOffset, long horizon, int parts, long compactedBelow) {
   public static final int MAX_PARTS = 64;
-  public static final int MAX_KEY_BITS = 24;
 
   /** What the sums are computed from. The order of the constants is part of the wire format. */
   public enum Kind {
@@ -30,20 +21,15 @@ public record DigestQuery(
     BATCHES,
     /** Like {@code BATCHES}, but a CRC mismatch counts as damage. */
     CHECKED_BATCHES,
-    /**
-     * The records that compaction must keep. They are the same on every replica, however far its
-     * compaction has progressed.
-     */
+    /** Requested only by leaders of release 0.2.0, and never computed. */
     LIVE_RECORDS,
+    /** Likewise. */
+    LIVE_AND_KEYLESS_RECORDS,
     /**
-     * Like {@code LIVE_RECORDS}, but also includes records without a key. Used when a log has
-     * offset gaps that compaction does not seem to have caused.
+     * Below the compaction mark, the records with a value, however they are batched. Above it, like
+     * {@code CHECKED_BATCHES}.
      */
-    LIVE_AND_KEYLESS_RECORDS;
-
-    public boolean isOfRecords() {
-      return this == LIVE_RECORDS || this == LIVE_AND_KEYLESS_RECORDS;
-    }
+    RECORDS
   }
 
   public DigestQuery {
@@ -51,18 +37,16 @@ public record DigestQuery(
         || endOffset <= startOffset
         || horizon < endOffset
         || parts < 1
-        || parts > MAX_PARTS
-        || keyBits < 0
-        || keyBits > MAX_KEY_BITS) {
+        || parts > MAX_PARTS) {
       throw new IllegalArgumentException(
-          "Invalid digest query: offsets %d to %d, horizon %d, %d parts, %d key bits"
-              .formatted(startOffset, endOffset, horizon, parts, keyBits));
+          "Invalid digest query: offsets %d to %d, horizon %d, %d parts"
+              .formatted(startOffset, endOffset, horizon, parts));
     }
   }
 
   /** One sum of the batch headers in a range. */
   public static DigestQuery ofBatches(long startOffset, long endOffset, long horizon) {
-    return new DigestQuery(Kind.BATCHES, startOffset, endOffset, horizon, 1, 0, 0);
+    return new DigestQuery(Kind.BATCHES, startOffset, endOffset, horizon, 1, 0);
   }
 
   /** A finer query for one part of this query's range. */
@@ -75,12 +59,11 @@ public record DigestQuery(
         end,
         horizon,
         (int) Math.min(MAX_PARTS, end - start),
-        keyBits,
-        keySlice);
+        compactedBelow);
   }
 
   public DigestQuery withHorizon(long newHorizon) {
-    return new DigestQuery(kind, startOffset, endOffset, newHorizon, parts, keyBits, keySlice);
+    return new DigestQuery(kind, startOffset, endOffset, newHorizon, parts, compactedBelow);
   }
 
   int partOf(long offset) {

@@ -2,6 +2,7 @@ package dev.tidemark.log;
 
 import dev.tidemark.env.Shortage;
 import dev.tidemark.log.RangeDigest.Status;
+import dev.tidemark.log.manifest.CompactionState;
 import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.protocol.batch.BatchRecords;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +32,8 @@ public final class DigestScan {
   private final LogView view;
   private final DigestQuery query;
   private final long[] sums;
-  private final @Nullable LiveRecords records;
+  private final RecordSums records;
+  private boolean isCompacting;
   private final long logStartOffset;
   private final long sumEndOffset;
   private long scanEndOffset;
@@ -57,20 +60,43 @@ public final class DigestScan {
   /**
    * Call on the log's shard. Does no I/O. Records that are missing at or above {@code
    * expectedStartOffset} count as a hole, not as deleted.
-   *
-   * @param isLarge whether the keys may take 12 MiB, not 48 KiB, before there are too many
    */
-  public DigestScan(
-      PartitionLog log, long expectedStartOffset, DigestQuery query, boolean isLarge) {
+  public DigestScan(PartitionLog log, long expectedStartOffset, DigestQuery query) {
     this.logStartOffset = expectedStartOffset;
     this.view = log.view();
     this.query = query;
     this.sums = new long[query.parts()];
-    this.records = query.kind().isOfRecords() ? new LiveRecords(query, isLarge) : null;
-    this.sumEndOffset = records == null ? query.endOffset() : query.horizon();
+    this.records = new RecordSums(query, sums);
+    this.sumEndOffset = query.endOffset();
     this.scanEndOffset = sumEndOffset;
     this.nextOffset = query.startOffset();
     this.firstOffset = query.endOffset();
+    if (query.kind() == DigestQuery.Kind.RECORDS) {
+      checkMark(log);
+    }
+  }
+
+  private void checkMark(PartitionLog log) {
+    CompactionState state = log.compaction().loaded();
+    long compactedBelow = state.mark().compactedBelow();
+    isRewritten = state.unmarkedBelow() > Math.max(compactedBelow, query.startOffset());
+    // A log that has missed a transaction's marker can never apply the mark, and must not wait for
+    // it.
+    OptionalLong unended =
+        log.producers().entries().stream()
+            .mapToLong(ProducerEntry::currentTxnFirstOffset)
+            .filter(
+                offset ->
+                    offset >= query.startOffset()
+                        && offset < compactedBelow
+                        && log.logEndOffset() >= state.mark().horizon())
+            .min();
+    if (unended.isPresent() && unended.getAsLong() < query.endOffset()) {
+      sums[query.partOf(unended.getAsLong())]++;
+    }
+    isCompacting =
+        compactedBelow != query.compactedBelow()
+            || (unended.isEmpty() && Math.max(state.cleanBelow(), logStartOffset) < compactedBelow);
   }
 
   /** Call on the log's shard after each step. False if the result must be discarded. */
@@ -91,22 +117,17 @@ public final class DigestScan {
     if (query.horizon() > log.logEndOffset) {
       return Optional.of(RangeDigest.of(Status.UNAVAILABLE));
     }
+    if (isCompacting) {
+      return Optional.of(RangeDigest.of(Status.COMPACTING));
+    }
     try {
-      // The replica's own record of its cleaner's progress ends when the log is reopened.
-      if (records != null
-          && segmentIndex < 0
-          && CompactionHorizon.read(log.dir, log.epochs, log.logEndOffset) > query.horizon()) {
-        return Optional.of(RangeDigest.of(Status.UNAVAILABLE));
-      }
       scan(log, bytesRead + STEP_BYTES);
     } catch (IOException e) {
       Status status =
           Shortage.FILE_DESCRIPTORS.matches(e.getMessage()) ? Status.UNAVAILABLE : Status.DAMAGED;
       return Optional.of(RangeDigest.of(status, logStartOffset, nextOffset));
     }
-    if (records != null && records.isFull()) {
-      return Optional.of(RangeDigest.of(Status.TOO_MANY_KEYS));
-    }
+
     return nextOffset < scanEndOffset ? Optional.empty() : Optional.of(result(log));
   }
 
@@ -119,7 +140,7 @@ public final class DigestScan {
       position =
           nextOffset <= first.baseOffset() || first.size() == 0 ? 0 : first.positionOf(nextOffset);
     }
-    while (nextOffset < scanEndOffset && mayRead(maxBytesRead)) {
+    while (nextOffset < scanEndOffset && bytesRead < maxBytesRead) {
       Segment segment = log.segments.get(segmentIndex);
       long segmentEnd = log.segments.endOffset(segmentIndex, log.logEndOffset);
       if (position < segment.size()) {
@@ -133,10 +154,6 @@ public final class DigestScan {
         position = 0;
       }
     }
-  }
-
-  private boolean mayRead(long maxBytesRead) {
-    return bytesRead < maxBytesRead && (records == null || !records.isFull());
   }
 
   /**
@@ -168,7 +185,7 @@ public final class DigestScan {
       skipsRecords = batch.sizeInBytes() >= SKIP_BYTES;
     } while (nextOffset < scanEndOffset
         && position < segment.size()
-        && mayRead(maxBytesRead)
+        && bytesRead < maxBytesRead
         && (checksCrc || skips == skipsRecords));
   }
 
@@ -182,10 +199,13 @@ public final class DigestScan {
       checkIndexAgainst(scanner);
     }
     isCompacted |= batch.baseOffset() > nextOffset && nextOffset < sumEndOffset;
-    if (batch.lastOffset() >= sumEndOffset) {
+    boolean isBelowMark = batch.lastOffset() < query.compactedBelow();
+    if ((isBelowMark ? batch.baseOffset() : batch.lastOffset()) >= sumEndOffset) {
       return;
     }
-    isRewritten |= batch.recordCount() <= batch.lastOffsetDelta() || batch.hasDeleteHorizon();
+    isRewritten |=
+        !isBelowMark
+            && (batch.recordCount() <= batch.lastOffsetDelta() || batch.hasDeleteHorizon());
     boolean isAborted = batch.isTransactional() && !batch.isControl() && isAborted(log, batch);
     boolean isSingleOffsetQuery =
         query.endOffset() - query.startOffset() == 1
@@ -199,12 +219,12 @@ public final class DigestScan {
       isAwaitedAborted = isAborted;
       scanEndOffset = query.horizon();
     }
-    if (records == null) {
+    if (!isBelowMark) {
       sums[query.partOf(batch.lastOffset())] +=
           mix(mix(mix(batch.baseOffset(), batch.leaderEpoch()), batch.crc()), isAborted ? 1 : 0);
-    } else {
+    } else if (!batch.isControl() && !isAborted && batch.recordCount() > 0) {
       scanner.loadBatch();
-      records.add(scanner.header(), scanner.buffer(), isAborted);
+      records.add(scanner.header(), scanner.buffer());
     }
   }
 
@@ -234,9 +254,7 @@ public final class DigestScan {
   }
 
   private RangeDigest result(LogState log) {
-    if (records != null) {
-      records.addTo(sums);
-    }
+
     return new RangeDigest(
         Status.OK,
         Arrays.stream(sums).boxed().toList(),

@@ -10,9 +10,6 @@ package dev.tidemark.log;
  * @param overdue whether the section has a record older than max.compaction.lag.ms
  * @param highWatermark the high watermark when the section was computed. A pass may act on any
  *     record or transaction marker below it
- * @param mustBeSyncedTo the log end offset when the section was computed. Compaction relies on the
- *     transaction markers below this offset. If a power loss removed such a marker, its transaction
- *     would be open again, but the records that it superseded would already be gone
  */
 public record DirtySection(
     long firstDirtyOffset,
@@ -20,8 +17,7 @@ public record DirtySection(
     long cleanBytes,
     long dirtyBytes,
     boolean overdue,
-    long highWatermark,
-    long mustBeSyncedTo) {
+    long highWatermark) {
 
   /** The dirty fraction of the bytes to read, 0 to 1 (min.cleanable.dirty.ratio). */
   public double cleanableRatio() {

@@ -105,7 +105,14 @@ final class Flushes {
 
   /** Makes the next flush complete a truncation. That flush must be prepared immediately. */
   void truncateInNextFlush(LogFlush.TruncationStep truncation) {
-    nextTruncation = truncation;
+    LogFlush.TruncationStep earlier = nextTruncation;
+    nextTruncation =
+        earlier == null
+            ? truncation
+            : () -> {
+              earlier.run();
+              truncation.run();
+            };
     isTruncationPending = true;
   }
 

@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.env.Probe;
+import dev.tidemark.log.manifest.ManifestFile;
+import dev.tidemark.log.manifest.ReplicaManifest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -179,7 +181,7 @@ public final class JournalReplay {
   public static boolean suspect(Directory partition) throws IOException {
     boolean isMarked = isNeededBy(partition);
     if (isMarked) {
-      ExpectedEndMarker.raise(partition, ExpectedEndMarker.UNKNOWN);
+      ManifestFile.expectEnd(partition, ReplicaManifest.UNKNOWN_END);
     }
     return isMarked;
   }
@@ -251,7 +253,7 @@ public final class JournalReplay {
 
   /** Call before the replay extends the segment, which hides the loss from recovery. */
   private static void reportShortened(Directory partition, JournalEntry entry) throws IOException {
-    ExpectedEndMarker.raise(partition, ExpectedEndMarker.UNKNOWN);
+    ManifestFile.expectEnd(partition, ReplicaManifest.UNKNOWN_END);
     LOG.error(
         "{}/{} has lost bytes that were synced, and the journal may not have them all. The replica is not elected until it has caught up with its leader; a partition without other replicas continues with what it has",
         partition.path(),
@@ -325,7 +327,7 @@ public final class JournalReplay {
     if (JournalMark.isLostIn(partition)
         && id.topicId().equals(PartitionFiles.topicIdIn(partition))) {
       // The entries were skipped, so the log must have their records already.
-      ExpectedEndMarker.raise(partition, log.endOffset);
+      ManifestFile.expectEnd(partition, log.endOffset);
     }
   }
 

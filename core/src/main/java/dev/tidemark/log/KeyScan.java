@@ -25,7 +25,7 @@ final class KeyScan {
     this.plan = plan;
     this.map = map;
     this.reader = reader;
-    this.endOffset = plan.section().firstDirtyOffset();
+    this.endOffset = plan.firstDirtyOffset();
     this.transactions =
         new CleanedTransactions(
             plan.aborted().stream().filter(txn -> txn.lastOffset() >= endOffset).toList());
@@ -41,8 +41,8 @@ final class KeyScan {
     int remaining = maxBytes;
     while (remaining > 0 && source < plan.sources().size()) {
       CleaningPlan.Source from = plan.sources().get(source);
-      if (from.endOffset() <= plan.section().firstDirtyOffset() || position >= from.size()) {
-        endOffset = Math.max(endOffset, from.endOffset());
+      if (from.endOffset() <= plan.firstDirtyOffset() || position >= from.size()) {
+        endOffset = Math.min(plan.endOffset(), Math.max(endOffset, from.endOffset()));
         source++;
         position = 0;
         continue;
@@ -63,12 +63,16 @@ final class KeyScan {
     BatchHeader header = new BatchHeader();
     for (int at = 0; at < batches.limit(); at += (int) header.sizeInBytes()) {
       header.wrap(batches, at);
-      if (header.lastOffset() < plan.section().firstDirtyOffset()) {
+      if (header.lastOffset() >= plan.endOffset()) {
+        endOffset = plan.endOffset();
+        return false;
+      }
+      if (header.lastOffset() < plan.firstDirtyOffset()) {
         continue;
       }
       boolean isCommittedData = !header.isControl() && !isAborted(header);
       if (isCommittedData && !addKeys(batches, at)) {
-        if (endOffset == plan.section().firstDirtyOffset()) {
+        if (endOffset == plan.firstDirtyOffset()) {
           throw new IOException(
               "%s: the keys of one batch do not fit into log.cleaner.dedupe.buffer.size; increase it"
                   .formatted(plan.id()));
@@ -96,6 +100,6 @@ final class KeyScan {
    * which may start inside a batch, because the map is sized only for the section's own records.
    */
   private boolean addKey(long offset, @Nullable ByteBuffer key) {
-    return key == null || offset < plan.section().firstDirtyOffset() || map.put(key, offset);
+    return key == null || offset < plan.firstDirtyOffset() || map.put(key, offset);
   }
 }

@@ -145,4 +145,10 @@ final class LogActivity {
       }
     }
   }
+
+  void onCompactionDue() {
+    if (logs != null) {
+      logs.onCompactionDue(log);
+    }
+  }
 }

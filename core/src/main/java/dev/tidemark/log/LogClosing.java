@@ -25,6 +25,7 @@ final class LogClosing {
         state.flushes.syncNow();
       }
     } finally {
+      state.manifest.close();
       finishRenames();
       state.closeFiles();
     }
@@ -53,6 +54,7 @@ final class LogClosing {
     if (journaled != null) {
       journaled.onClosing();
     }
+    saveManifest();
     if (state.isSaved()) {
       return false;
     }
@@ -71,9 +73,23 @@ final class LogClosing {
     return true;
   }
 
+  /** No record depends on the uncommitted edits, so a full disk need not make the close unclean. */
+  private void saveManifest() {
+    try {
+      state.recordStart();
+      state.manifest.commit();
+    } catch (IOException e) {
+      LOG.warn(
+          "Cannot write the manifest of {}; do not move its directory by hand: {}",
+          state.id,
+          e.getMessage());
+    }
+  }
+
   /** Closes the log after the caller has synced what {@link #writeOut} wrote. */
   void closeSynced() throws IOException {
     if (status.transitionToClosed()) {
+      state.manifest.close();
       state.markSynced();
       state.closeFiles();
     }

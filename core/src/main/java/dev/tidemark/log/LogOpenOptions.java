@@ -12,8 +12,7 @@ package dev.tidemark.log;
  * @param afterFailure whether a sync may have failed, in this process or at the end of the previous
  *     one. The kernel may then treat unwritten pages as clean, so recovery rewrites everything from
  *     the recovery point on
- * @param marking in which cases recovery writes an {@link ExpectedEndMarker} before it truncates
- *     the log
+ * @param marking in which cases recovery writes an expected end offset before it truncates the log
  * @param writesSurvived whether all unsynced writes are known to have survived, as they do when
  *     only the process is killed
  * @param maxLeaderEpoch the last epoch in which the partition can have had a leader; {@link
@@ -31,8 +30,8 @@ public record LogOpenOptions(
   public static final int ANY_EPOCH = Integer.MAX_VALUE;
 
   /**
-   * Which truncations during recovery must write an {@link ExpectedEndMarker}, because they may
-   * remove records that other replicas rely on.
+   * Which truncations during recovery must write an expected end offset, because they may remove
+   * records that other replicas rely on.
    */
   public enum Marking {
     /** No truncation, because the log has no other replica. */
@@ -46,7 +45,7 @@ public record LogOpenOptions(
     ALL
   }
 
-  /** Options that write no {@link ExpectedEndMarker}. */
+  /** Options that write no expected end offset. */
   public LogOpenOptions(
       boolean cleanShutdown,
       long recoveryPoint,
@@ -77,9 +76,7 @@ public record LogOpenOptions(
         maxLeaderEpoch);
   }
 
-  /**
-   * A copy for a replicated log, whose recovery records lost data in an {@link ExpectedEndMarker}.
-   */
+  /** A copy for a replicated log, whose recovery records lost data in an expected end offset. */
   public LogOpenOptions withMarking(boolean pageCacheSurvived) {
     return new LogOpenOptions(
         cleanShutdown,

@@ -4,6 +4,9 @@ import dev.tidemark.env.Clock;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.env.Probe;
+import dev.tidemark.log.manifest.LogEdit;
+import dev.tidemark.log.manifest.ManifestFile;
+import dev.tidemark.log.manifest.ReplicaManifest;
 import dev.tidemark.protocol.batch.BatchHeader;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -154,7 +157,7 @@ final class LogRecovery {
       if (!followsPrevious(segment)) {
         requireUnsynced(segment, 0, "does not start where the previous segment ends");
         if (options.marksTruncation(true)) {
-          ExpectedEndMarker.raise(state.dir, ExpectedEndMarker.UNKNOWN);
+          ManifestFile.expectEnd(state.dir, ReplicaManifest.UNKNOWN_END);
         }
         dropFrom(i, segment, 0, "does not start where the previous segment ends");
         return;
@@ -258,7 +261,7 @@ final class LogRecovery {
     boolean isLastSegment = index == state.segments.count() - 1;
     if (options.marksTruncation(
         isCompleteBatch || !isLastSegment || headers.wasWrittenInFull(file, position, bytes))) {
-      ExpectedEndMarker.raise(state.dir, ExpectedEndMarker.UNKNOWN);
+      ManifestFile.expectEnd(state.dir, ReplicaManifest.UNKNOWN_END);
     }
     Probe.RECOVERY_CUTS_A_TAIL.reached();
     LOG.warn(
@@ -327,7 +330,15 @@ final class LogRecovery {
 
   private void recoverOffsets() throws IOException {
     long first = state.segments.first().baseOffset();
-    state.logStartOffset = Math.max(options.logStartOffset(), first);
+    if (state.manifest.current().logStartOffset()
+        > Math.max(state.logEndOffset, options.logStartOffset())) {
+      state.manifest.apply(
+          new LogEdit.SetStart(state.logEndOffset)); // as after an interrupted truncation
+      state.manifest.commit();
+    }
+    state.logStartOffset =
+        Math.max(
+            Math.max(options.logStartOffset(), first), state.manifest.current().logStartOffset());
     long synced = options.cleanShutdown() ? state.logEndOffset : options.recoveryPoint();
     state.flushes.startAt(Math.min(synced, state.logEndOffset));
     if (!options.cleanShutdown() && state.logEndOffset < options.recoveryPoint()) {

@@ -2,6 +2,8 @@ package dev.tidemark.log;
 
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Directory;
+import dev.tidemark.log.manifest.LogEdit;
+import dev.tidemark.log.manifest.LogEditor;
 import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.protocol.batch.BatchRecords;
 import dev.tidemark.protocol.batch.BatchRecords.EndMarker;
@@ -32,7 +34,7 @@ final class LogState {
   final ProducerState producers;
   final Flushes flushes;
   List<String> filesToDelete = List.of();
-  final CompactionProgress compactionProgress;
+  final LogEditor manifest;
 
   /** Null unless the log is served, in which case its shard must not wait for the file system. */
   @Nullable BackgroundFiles background;
@@ -41,6 +43,9 @@ final class LogState {
   LeaderEpochs epochs = new LeaderEpochs();
   long logStartOffset;
   long logEndOffset;
+
+  /** The log end offset when the producer state was last restored, without ended transactions. */
+  long restoredEndOffset;
 
   /**
    * Counts truncations, so that a reader on another thread can detect that its bytes were replaced.
@@ -59,11 +64,19 @@ final class LogState {
   private @Nullable PositionCache positions;
 
   LogState(LogId id, Directory dir, LogConfig config, Clock clock) {
+    this(id, dir, config, clock, null);
+  }
+
+  /** A {@link LogView} passes the manifest of its log. */
+  LogState(LogId id, Directory dir, LogConfig config, Clock clock, @Nullable LogEditor shared) {
     this.id = id;
     this.dir = new DeferredRenames(dir);
     this.config = config;
     this.clock = clock;
-    this.compactionProgress = new CompactionProgress();
+    this.manifest =
+        shared != null
+            ? shared
+            : new LogEditor(dir, () -> new LogEdit.Open(logEndOffset, this.config.compact()));
     this.unsynced = new UnsyncedFiles(this.dir);
     this.snapshots = new ProducerSnapshots(this.dir, unsynced);
     this.producers = new ProducerState(id);
@@ -73,6 +86,24 @@ final class LogState {
   long lastStableOffset(long highWatermark) {
     return Math.max(
         Math.min(logStartOffset, highWatermark), producers.lastStableOffset(highWatermark));
+  }
+
+  /** Edits a manifest that has been read, and commits it in the background if the log is served. */
+  void edit(LogEdit edit) {
+    if (manifest.apply(edit) && background != null) {
+      background.commitManifest();
+    }
+  }
+
+  /**
+   * Puts a served log's start offset into the manifest, unless the first segment's name shows it.
+   */
+  void recordStart() throws IOException {
+    if (background != null
+        && logStartOffset > segments.first().baseOffset()
+        && logStartOffset > manifest.current().logStartOffset()) {
+      manifest.apply(new LogEdit.SetStart(logStartOffset));
+    }
   }
 
   PositionCache positions() {

@@ -1,6 +1,8 @@
 package dev.tidemark.log;
 
 import dev.tidemark.env.Directory;
+import dev.tidemark.log.manifest.ManifestFile;
+import dev.tidemark.log.manifest.ReplicaManifest;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -81,10 +83,15 @@ public final class LogSummary {
    * nothing was appended since. Blocks.
    */
   public boolean matchesFiles(Directory dir) throws IOException {
+    return matchesFiles(dir, dir.list());
+  }
+
+  /** Likewise, for a directory that has been listed. */
+  public boolean matchesFiles(Directory dir, List<String> names) throws IOException {
     SegmentSummary active = segments.get(segments.size() - 1);
     boolean foundActive = false;
     int found = 0;
-    List<String> names = dir.list();
+
     for (String name : names) {
       long base = FileNames.offsetIn(name, FileNames.LOG);
       if (base >= 0) {
@@ -93,14 +100,15 @@ public final class LogSummary {
         }
         found++;
         foundActive |= base == active.baseOffset();
-      } else if (FileNames.isLeftover(name) || name.equals(ExpectedEndMarker.FILE)) {
+      } else if (FileNames.isLeftover(name)) {
         return false;
       }
     }
     // A new log's segment file is created by the first append. No other file may be missing.
     boolean isActiveUncreated = !foundActive && active.size() == 0;
     return found + (isActiveUncreated ? 1 : 0) == segments.size()
-        && TxnIndexChecksum.unverified(dir, names).isEmpty();
+        && TxnIndexChecksum.unverified(dir, names).isEmpty()
+        && !(ManifestFile.isAmong(names) && isOutdatedBy(ManifestFile.read(dir)));
   }
 
   /**
@@ -114,6 +122,10 @@ public final class LogSummary {
         SegmentMarkers.create(dir, SegmentMarkers.SEGMENT, segment.baseOffset());
       }
     }
+  }
+
+  private boolean isOutdatedBy(ReplicaManifest manifest) {
+    return manifest.expectedEndOffset() > 0 || manifest.logStartOffset() > logStartOffset;
   }
 
   private boolean hasSegment(long baseOffset, long bytes) {

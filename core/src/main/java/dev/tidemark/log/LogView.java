@@ -28,7 +28,7 @@ final class LogView {
     this.original = original;
     this.segmentRemovals = original.segments.removals();
     Directory directory = new ReadOnlyDirectory(original.dir);
-    copy = new LogState(original.id, directory, original.config, original.clock);
+    copy = new LogState(original.id, directory, original.config, original.clock, original.manifest);
     copy.logStartOffset = original.logStartOffset;
     copy.logEndOffset = original.logEndOffset;
     copy.truncations = original.truncations;

@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import dev.tidemark.env.Background;
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Directory;
+import dev.tidemark.log.manifest.LogEdit;
+import dev.tidemark.log.manifest.LogEditor;
 import dev.tidemark.protocol.batch.DecompressionBudget;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -35,7 +37,7 @@ public final class PartitionLog implements AutoCloseable {
 
   private PartitionLog(LogState state) {
     this.state = state;
-    state.compactionProgress.onOpened(state.logEndOffset);
+    state.restoredEndOffset = state.logEndOffset;
     this.status = new LogStatus(this);
     this.activity = new LogActivity(this, state, status);
   }
@@ -76,6 +78,7 @@ public final class PartitionLog implements AutoCloseable {
     LogState state = new LogState(id, dir, config, clock);
     state.segments.add(new Segment(state.dir, 0, 0, clock.wallMs()));
     state.unsynced.markWritten(FileNames.METADATA);
+    state.manifest.startEmpty();
     return new PartitionLog(state);
   }
 
@@ -112,6 +115,23 @@ public final class PartitionLog implements AutoCloseable {
   /** Moves rolls and segment renames off the shard, into these queues. */
   public void useBackground(Background background) {
     state.background = new BackgroundFiles(this, status, background);
+    state.background.commitManifest();
+  }
+
+  public LogEditor manifest() {
+    return state.manifest;
+  }
+
+  /** Brings a served log's manifest up to date in the background. */
+  public void saveManifest() {
+    try {
+      state.recordStart();
+    } catch (IOException e) {
+      failureLog().warn("Reading the manifest", e);
+    }
+    if (state.background != null) {
+      state.background.commitManifest();
+    }
   }
 
   /** Whether a roll is in progress in the background. */
@@ -478,7 +498,7 @@ public final class PartitionLog implements AutoCloseable {
 
   /** The log end offset when the log was last opened or truncated. */
   public long restoredEndOffset() {
-    return state.compactionProgress.restoredEndOffset();
+    return state.restoredEndOffset;
   }
 
   /** Undoes {@link #assignEpochStart} if no record has followed. */
@@ -576,9 +596,9 @@ public final class PartitionLog implements AutoCloseable {
 
   // --- deleting and truncating ---
 
-  /** The operations that the log cleaner runs on this log. */
-  public Compaction compaction() {
-    return new Compaction(state, reader(), activity, status);
+  /** What is to be compacted in this log. */
+  public CompactionMarks compaction() {
+    return new CompactionMarks(state, activity, status);
   }
 
   /**
@@ -774,7 +794,8 @@ public final class PartitionLog implements AutoCloseable {
     if (offset >= 0 && !status.isClosedOrFailed()) {
       activity.touch();
       state.changed = true;
-      EvictedProducers.write(state, offset);
+      state.manifest.current();
+      state.edit(new LogEdit.Evict(offset, state.epochs.epochForOffset(offset)));
     }
   }
 

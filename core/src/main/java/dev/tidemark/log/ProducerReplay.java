@@ -1,5 +1,6 @@
 package dev.tidemark.log;
 
+import dev.tidemark.log.manifest.ReplicaManifest;
 import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.protocol.batch.EpochMarker;
 import java.io.IOException;
@@ -49,10 +50,19 @@ final class ProducerReplay {
     return Long.MAX_VALUE;
   }
 
+  /** The offset up to which producers were evicted; -1 if none were, or that record is gone. */
+  private long evictedOffset(long endOffset) throws IOException {
+    ReplicaManifest.Evicted last = state.manifest.current().evicted();
+    return last.offset() < endOffset
+            && state.epochs.epochForOffset(last.offset()) == last.leaderEpoch()
+        ? last.offset()
+        : -1;
+  }
+
   void run(long endOffset) throws IOException {
     state.producers.clear();
     long from = loadSnapshot(Math.min(endOffset, firstRebuiltOffset()));
-    long evictedOffset = EvictedProducers.read(state, endOffset);
+    long evictedOffset = evictedOffset(endOffset);
     if (evictedOffset >= 0) {
       state.producers.evictThrough(evictedOffset);
     }

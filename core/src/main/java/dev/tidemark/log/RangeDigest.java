@@ -10,7 +10,8 @@ import java.util.List;
  *     end; with {@code DAMAGED}, where the scan failed
  * @param isCompacted whether compaction may have removed records from the range
  * @param isRewritten whether a batch was visibly rewritten by a cleaner. An offset gap alone does
- *     not prove that a cleaner has run
+ *     not prove that a cleaner has run. For {@code RECORDS}, whether a cleaner may have removed
+ *     more than the mark says
  * @param isInconsistent whether the log contradicts itself: a segment ends before the next starts,
  *     or the transaction index disagrees with a marker. The latter is checked only for a range of
  *     one offset
@@ -33,13 +34,12 @@ public record RangeDigest(
     DELETED,
     /** A batch or index cannot be read. */
     DAMAGED,
-    /**
-     * The keys do not fit into the scan's memory. A query with more key bits covers fewer keys, and
-     * may succeed.
-     */
+    /** Sent only by release 0.2.0, for a kind that is no longer requested. */
     TOO_MANY_KEYS,
     /** The broker runs a release without digests. */
-    UNSUPPORTED
+    UNSUPPORTED,
+    /** The log has another compaction mark than the query, or has not finished applying it. */
+    COMPACTING
   }
 
   /** A result without sums. */
@@ -47,7 +47,7 @@ public record RangeDigest(
     return of(status, -1, -1);
   }
 
-  static RangeDigest of(Status status, long logStartOffset, long firstOffset) {
+  public static RangeDigest of(Status status, long logStartOffset, long firstOffset) {
     return new RangeDigest(status, List.of(), logStartOffset, firstOffset, false, false, false, 0);
   }
 

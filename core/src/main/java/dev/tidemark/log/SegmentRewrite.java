@@ -3,6 +3,7 @@ package dev.tidemark.log;
 import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.log.CleaningPlan.LastBatch;
+import dev.tidemark.log.manifest.LogEdit;
 import dev.tidemark.protocol.batch.BatchFilter;
 import dev.tidemark.protocol.batch.BatchFilter.Batch;
 import dev.tidemark.protocol.batch.BatchFilter.Disposition;
@@ -18,9 +19,7 @@ import org.jspecify.annotations.Nullable;
  * of the last batch is always kept, so that the new segment ends where the old ones did. The header
  * of each producer's last batch is kept too, to preserve the producer's sequence number.
  *
- * <p>Batches beyond the range of the offset map are copied unchanged, because the records that
- * their tombstones delete may still exist. If these batches got a delete horizon, a later pass
- * whose map also ends too early could remove the tombstones and keep the deleted values.
+ * <p>Batches beyond the range of the offset map are copied unchanged.
  */
 final class SegmentRewrite implements BatchFilter.Rules {
   private final CleaningPlan plan;
@@ -29,7 +28,7 @@ final class SegmentRewrite implements BatchFilter.Rules {
   private final long mapEndOffset;
   private final BatchReader reader;
   private final CleanedTransactions transactions;
-  private final Purge purge;
+
   private final BatchFilter filter;
   private final Segment target;
   private final BatchHeader header = new BatchHeader();
@@ -37,7 +36,8 @@ final class SegmentRewrite implements BatchFilter.Rules {
   private int position;
   private long lastBatchOffset = -1;
   private boolean discardsRecords;
-  private boolean horizonPassed;
+  private long purgedEndOffset;
+  private boolean hasPurgedMarker;
 
   /** {@code map} covers all batches below {@code mapEndOffset}. */
   SegmentRewrite(
@@ -47,9 +47,8 @@ final class SegmentRewrite implements BatchFilter.Rules {
       long mapEndOffset,
       BatchReader reader,
       CleanedTransactions transactions,
-      Purge purge,
       int bufferBytes) {
-    this.purge = purge;
+
     this.plan = plan;
     this.sources = sources;
     this.map = map;
@@ -154,11 +153,19 @@ final class SegmentRewrite implements BatchFilter.Rules {
     target.unpin();
     SegmentSummary summary = target.summary();
     target.closeNow();
-    PurgeMark purged = purge.persist(plan.dir(), plan.nowMs());
+
     plan.dir().sync();
     var txnIndexSum =
         TxnIndexChecksum.compute(new CleanedDirectory(plan.dir()), summary.baseOffset());
-    return new CleanedSegment(sources, summary, plan.truncations(), txnIndexSum, purged);
+    return new CleanedSegment(sources, summary, txnIndexSum);
+  }
+
+  /** The tombstones and markers that the new segment lacks. */
+  LogEdit.Purge purge() {
+    // The last record of a marker's transaction may have been replaced by any record below the
+    // mark.
+    return new LogEdit.Purge(
+        purgedEndOffset, hasPurgedMarker ? plan.endOffset() : purgedEndOffset, plan.nowMs());
   }
 
   /** Deletes the new segment's files. */
@@ -173,19 +180,23 @@ final class SegmentRewrite implements BatchFilter.Rules {
 
   @Override
   public Disposition dispositionOf(Batch batch) {
-    horizonPassed =
+    boolean horizonPassed =
         batch.deleteHorizonMs().isPresent()
             && batch.deleteHorizonMs().getAsLong() <= plan.expiryMs()
-            && purge.allows(batch.lastOffset());
+            && batch.lastOffset() < plan.before().mark().markersPurgedBelow();
     boolean emptyMarker = batch.isControl() && transactions.endsEmptyTransaction(batch);
     discardsRecords =
         batch.isControl() ? emptyMarker && horizonPassed : transactions.isAborted(batch);
     if (batch.isControl() && discardsRecords) {
-      purge.onRemoved(batch.lastOffset());
+      purgedEndOffset = batch.lastOffset() + 1;
+      hasPurgedMarker = true;
     } else if (batch.isControl()) {
       keepAborted(batch);
     }
-    if (isLastOfProducer(batch) || batch.lastOffset() == lastBatchOffset) {
+    // Uncommitted batches may follow the mark, and truncating them must not end the log below it.
+    if (isLastOfProducer(batch)
+        || batch.lastOffset() == lastBatchOffset
+        || batch.lastOffset() == plan.endOffset() - 1) {
       return emptyMarker ? Disposition.RETAIN_MARKER_AND_HEADER : Disposition.RETAIN_HEADER;
     }
     if (discardsRecords) {
@@ -232,8 +243,8 @@ final class SegmentRewrite implements BatchFilter.Rules {
     if (map.get(key) > offset) {
       return false;
     }
-    if (isTombstone && horizonPassed) {
-      purge.onRemoved(offset);
+    if (isTombstone && offset < plan.purgedBelow()) {
+      purgedEndOffset = offset + 1;
       return false;
     }
     return true;

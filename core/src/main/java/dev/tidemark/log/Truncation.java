@@ -3,6 +3,8 @@ package dev.tidemark.log;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.env.Probe;
+import dev.tidemark.log.manifest.CompactionState;
+import dev.tidemark.log.manifest.LogEdit;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -178,16 +180,20 @@ final class Truncation {
     renames.start();
   }
 
-  private void setLogEndOffset(long offset) {
+  private void setLogEndOffset(long offset) throws IOException {
     state.logEndOffset = offset;
     state.truncations++;
-    state.compactionProgress.onTruncated(offset);
+    state.restoredEndOffset = offset;
     state.changed = true;
     state.logStartOffset = Math.min(state.logStartOffset, offset);
     state.epochs.truncateFromEnd(offset);
     state.clearPositionCache();
     state.flushes.onTruncated(offset);
     state.unsynced.markNamesChanged();
+    if (state.manifest.current().logStartOffset() > state.logStartOffset) {
+      state.manifest.apply(new LogEdit.SetStart(state.logStartOffset));
+      state.flushes.truncateInNextFlush(state.manifest::commit);
+    }
   }
 
   /** Collects the changes to the directory, while the log's state changes at once. */
@@ -210,13 +216,10 @@ final class Truncation {
         // The segment that is now the last, even if only until a crash, may have offset gaps. They
         // outlast a change of the cleanup policy.
         long baseOffset = state.segments.active().baseOffset();
-        boolean isCompact = state.config.compact();
-        steps.add(
-            dir -> {
-              if (isCompact || dir.exists(CompactionHorizon.FILE)) {
-                SegmentMarkers.create(dir, SegmentMarkers.SPARSE, baseOffset);
-              }
-            });
+        if (state.config.compact()
+            || !state.manifest.current().compaction().equals(CompactionState.NONE)) {
+          steps.add(dir -> SegmentMarkers.create(dir, SegmentMarkers.SPARSE, baseOffset));
+        }
       }
       steps.add(dir -> Segment.markDeleted(dir, last.baseOffset()));
     }

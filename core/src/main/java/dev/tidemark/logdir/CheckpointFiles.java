@@ -5,8 +5,6 @@ import dev.tidemark.log.CorruptLogException;
 import dev.tidemark.log.LogId;
 import dev.tidemark.shard.ShardPlacement.Share;
 import java.io.IOException;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -34,7 +32,6 @@ final class CheckpointFiles {
 
   // A leader change truncates many logs, so the files' content is cached until the next checkpoint.
   private @Nullable LogDirCheckpoint lastRead;
-  private @Nullable Map<LogId, Long> lastReadCleaned;
 
   CheckpointFiles(Directory directory, String bootId) {
     this.directory = directory;
@@ -90,22 +87,11 @@ final class CheckpointFiles {
 
   /** Adds the entry of an arriving log, even if no share has been written in full. */
   void add(LogDirCheckpoint.Entry entry) throws IOException {
-    dropCleaned(entry.id());
+
     lastRead = null;
     LogDirCheckpoint checkpoint = readOrEmpty();
     checkpoint.put(entry);
     checkpoint.write(directory);
-  }
-
-  /** Replaces the cleaner offsets of a share. */
-  void writeCleaned(Share share, Map<LogId, Long> offsets, Map<LogId, CheckpointLimit> limits)
-      throws IOException {
-    Map<LogId, Long> updated = readCleaned();
-    lastReadCleaned = null;
-    updated.keySet().removeIf(id -> share.owns(id.topic(), id.partition()));
-    updated.putAll(offsets);
-    boolean unused = lowerCleaned(updated, limits);
-    CleanerCheckpoint.write(directory, updated);
   }
 
   private static void put(
@@ -138,20 +124,6 @@ final class CheckpointFiles {
       checkpoint.write(directory);
     }
     lastRead = checkpoint;
-    lowerCleanedFile(limits);
-  }
-
-  void dropCleaned(LogId id) throws IOException {
-    lowerCleanedFile(Collections.singletonMap(id, CheckpointLimit.GONE));
-  }
-
-  private void lowerCleanedFile(Map<LogId, CheckpointLimit> limits) throws IOException {
-    Map<LogId, Long> cleaned = readCleaned();
-    lastReadCleaned = null;
-    if (lowerCleaned(cleaned, limits)) {
-      CleanerCheckpoint.write(directory, cleaned);
-    }
-    lastReadCleaned = cleaned;
   }
 
   /**
@@ -163,27 +135,6 @@ final class CheckpointFiles {
         || entry.recoveryPoint() > endOffset
         || entry.highWatermark() > endOffset
         || entry.verifiedOffset() > endOffset;
-  }
-
-  private static boolean lowerCleaned(
-      Map<LogId, Long> cleaned, Map<LogId, CheckpointLimit> limits) {
-    boolean changes = false;
-    for (Map.Entry<LogId, CheckpointLimit> limit : limits.entrySet()) {
-      long end = limit.getValue().endOffset();
-      if (cleaned.getOrDefault(limit.getKey(), Long.MIN_VALUE) > end) {
-        cleaned.compute(limit.getKey(), (id, before) -> limit.getValue().isGone() ? null : end);
-        changes = true;
-      }
-    }
-    return changes;
-  }
-
-  private Map<LogId, Long> readCleaned() throws IOException {
-    try {
-      return lastReadCleaned == null ? CleanerCheckpoint.read(directory) : lastReadCleaned;
-    } catch (CorruptLogException e) {
-      return new LinkedHashMap<>(); // a damaged file has no offsets to lower
-    }
   }
 
   private LogDirCheckpoint readOrEmpty() throws IOException {

@@ -4,39 +4,57 @@ import dev.tidemark.env.Directory;
 import dev.tidemark.log.CorruptLogException;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.OffsetCheckpoint;
+import dev.tidemark.log.manifest.LegacyImport;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The cleaner offsets of a log directory, keyed by topic id. Kafka's cleaner-offset-checkpoint has
- * only topic names, so it would mark the first records of a recreated topic as clean; tombstones
- * among them would then be removed while the values that they delete are kept. Kafka's file is
- * written only for Kafka's tools.
- *
- * <p>The format is text, like Kafka's: a version (0), the number of entries, one line per partition
- * with topic id, topic, partition and offset, and the CRC-32C of all that. All methods block.
+ * The cleaner offsets of a log directory, which the broker itself takes from the manifests. Kafka's
+ * file is written for Kafka's tools. The file of format versions 1 and 2 is imported once; it has a
+ * version (0), the number of entries, one line per partition with topic id, topic, partition and
+ * offset, and the CRC-32C of all that. All methods block.
  */
-public final class CleanerCheckpoint {
-  public static final String FILE = "tidemark-cleaner-checkpoint";
+final class CleanerCheckpoint {
+  private static final Logger LOG =
+      LoggerFactory.getLogger("dev.tidemark.maintenance.CleanerOffsets");
+
+  private static final String FILE = "tidemark-cleaner-checkpoint";
 
   private static final String VERSION = "0";
 
   private CleanerCheckpoint() {}
 
-  /**
-   * Returns an empty map if there is no file. Throws {@link CorruptLogException} if it is damaged.
-   */
-  public static Map<LogId, Long> read(Directory dir) throws IOException {
-    Map<LogId, Long> offsets = new LinkedHashMap<>();
+  /** Moves the old file's offsets into the manifests. Call before any log is opened. */
+  static void importOldFile(Directory dir) throws IOException {
     if (!dir.exists(FILE)) {
-      return offsets;
+      return;
     }
+    try {
+      for (Map.Entry<LogId, Long> entry : read(dir).entrySet()) {
+        Directory partition = dir.directory(entry.getKey().dirName());
+        if (entry.getKey().topicId().equals(PartitionMetadataFile.read(partition))) {
+          LegacyImport.importCleanerOffset(partition, entry.getValue());
+        }
+      }
+    } catch (IOException e) {
+      LOG.warn("{}; some logs of {} are compacted from their start", e.getMessage(), dir.path());
+    }
+    dir.delete(FILE);
+    dir.sync();
+  }
+
+  private static Map<LogId, Long> read(Directory dir) throws IOException {
+    Map<LogId, Long> offsets = new LinkedHashMap<>();
     String text = new String(dir.readAll(FILE), StandardCharsets.UTF_8);
     try {
       int end = text.lastIndexOf('\n', text.length() - 2) + 1;
@@ -66,19 +84,21 @@ public final class CleanerCheckpoint {
     return "%08x\n".formatted(crc.getValue());
   }
 
-  /** Replaces this file and then Kafka's, each atomically and durably. */
-  public static void write(Directory dir, Map<LogId, Long> offsets) throws IOException {
-    StringBuilder text = new StringBuilder(16 + 64 * offsets.size());
-    text.append(VERSION).append('\n').append(offsets.size()).append('\n');
-    Map<TopicPartition, Long> byName = new LinkedHashMap<>();
-    offsets.forEach(
-        (id, offset) -> {
-          text.append(id.topicId()).append(' ').append(id.topic()).append(' ');
-          text.append(id.partition()).append(' ').append((long) offset).append('\n');
-          byName.put(new TopicPartition(id.topic(), id.partition()), offset);
-        });
-    text.append(crc(text.toString()));
-    dir.writeAtomically(FILE, text.toString().getBytes(StandardCharsets.UTF_8));
-    OffsetCheckpoint.write(dir, OffsetCheckpoint.CLEANER_OFFSETS, byName);
+  /** Sets one offset in Kafka's file, and drops those of partitions that are gone. */
+  static void update(LogDirectory logDir, LogId id, long offset) throws IOException {
+    Map<TopicPartition, Long> offsets =
+        new TreeMap<>(
+            Comparator.comparing(TopicPartition::topic)
+                .thenComparingInt(TopicPartition::partition));
+    try {
+      offsets.putAll(OffsetCheckpoint.read(logDir.directory(), OffsetCheckpoint.CLEANER_OFFSETS));
+    } catch (CorruptLogException e) {
+      LOG.debug("Replacing a damaged file", e);
+    }
+    offsets.put(new TopicPartition(id.topic(), id.partition()), offset);
+    offsets
+        .keySet()
+        .removeIf(one -> !logDir.holds(new LogId(one.topic(), one.partition(), Uuid.ZERO_UUID)));
+    OffsetCheckpoint.write(logDir.directory(), OffsetCheckpoint.CLEANER_OFFSETS, offsets);
   }
 }

@@ -4,15 +4,12 @@ import dev.tidemark.env.Clock;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
-import dev.tidemark.log.CompactionHorizon;
 import dev.tidemark.log.CopySource;
-import dev.tidemark.log.EvictedProducers;
 import dev.tidemark.log.JournalReplay;
 import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PartitionLog;
-import dev.tidemark.log.PurgeMark;
 import dev.tidemark.log.TailCopy;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -79,18 +76,14 @@ public final class FutureLog {
       append(step);
     }
     attempt.finish(log);
-    copyExtraFiles(source.dir());
+    copyLostTails(source.dir());
     JournalReplay.onCopied(source.dir(), log.dir());
     log.close(true);
   }
 
-  /** Copies the files that cannot be rebuilt from the batches. */
-  private void copyExtraFiles(Directory from) throws IOException {
+  private void copyLostTails(Directory from) throws IOException {
     for (String file : from.list()) {
-      if (TailCopy.isLostTailFile(file)
-          || file.equals(PurgeMark.FILE)
-          || file.equals(EvictedProducers.FILE)
-          || file.equals(CompactionHorizon.FILE)) {
+      if (TailCopy.isLostTailFile(file)) {
         copy(from, file);
       }
     }

@@ -21,10 +21,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The journal files of one log directory, one for each data shard. They exist from their first use
- * until a clean shutdown or a replay. Only for that time does the directory have {@link
- * LogDirIdentity#JOURNAL_FORMAT}, which a release without a journal rejects. Methods that throw
- * {@link IOException} block, and run at startup or in the directory's {@linkplain
- * LogDirWork#CHECKPOINTS checkpoint queue}.
+ * until a clean shutdown or a replay. For that time, {@link LogDirIdentity#hasJournal} reveals
+ * their loss. Methods that throw {@link IOException} block, and run at startup or in the
+ * directory's {@linkplain LogDirWork#CHECKPOINTS checkpoint queue}.
  */
 public final class JournalFiles {
   private static final Logger LOG = LoggerFactory.getLogger(JournalFiles.class);
@@ -61,7 +60,7 @@ public final class JournalFiles {
    */
   void replay(LogDirectory own, List<LogDirectory> logDirs, Clock clock) throws IOException {
     List<Directory> all = logDirs.stream().map(LogDirectory::directory).toList();
-    if (identity().formatVersion() < LogDirIdentity.JOURNAL_FORMAT) {
+    if (!identity().hasJournal()) {
       removeLeftovers(own, all);
       return;
     }
@@ -181,7 +180,7 @@ public final class JournalFiles {
       for (int i = 0; i < shards; i++) {
         created.add(JournalWriter.create(directory, i, shards, randomness.nextLong(), fileBytes));
       }
-      setFormat(identity, LogDirIdentity.JOURNAL_FORMAT);
+      identity.rewrite(directory, true);
       writers = created;
     }
     return writers.get(shard);
@@ -230,17 +229,12 @@ public final class JournalFiles {
     for (String name : names) {
       JournalReplay.empty(directory, name);
     }
-    if (identity.formatVersion() == LogDirIdentity.JOURNAL_FORMAT) {
-      setFormat(identity, LogDirIdentity.BASE_FORMAT);
+    if (identity.hasJournal()) {
+      identity.rewrite(directory, false);
     }
     for (String name : names) {
       directory.delete(name);
     }
-  }
-
-  private void setFormat(LogDirIdentity identity, int format) throws IOException {
-    BrokerEpochFiles.detachFromMetaProperties(directory);
-    identity.withFormat(format).write(directory);
   }
 
   private LogDirIdentity identity() throws IOException {

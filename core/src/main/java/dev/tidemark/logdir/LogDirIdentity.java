@@ -16,15 +16,15 @@ import org.apache.kafka.common.Uuid;
  * @param clusterId by convention a base64 UUID
  * @param directoryId unique within the cluster
  * @param formatVersion the version of the directory's layout
+ * @param hasJournal whether {@link JournalFiles} may hold records
  */
-public record LogDirIdentity(String clusterId, int nodeId, Uuid directoryId, int formatVersion) {
-  /** The layout of a directory without a journal. */
-  public static final int BASE_FORMAT = 1;
+public record LogDirIdentity(
+    String clusterId, int nodeId, Uuid directoryId, int formatVersion, boolean hasJournal) {
+  /** The layout with manifests: the one that this release writes, and the newest that it reads. */
+  public static final int FORMAT = 3;
 
-  /**
-   * The layout of a directory with {@link JournalFiles}, and the newest that this release reads.
-   */
-  public static final int JOURNAL_FORMAT = 2;
+  /** Differs from version 1 only in having a journal. */
+  private static final int JOURNAL_FORMAT = 2;
 
   public static final String FILE = "meta.properties";
 
@@ -33,6 +33,7 @@ public record LogDirIdentity(String clusterId, int nodeId, Uuid directoryId, int
 
   private static final String WRITER = "Written by Tidemark";
   private static final String FORMAT_KEY = "tidemark.format.version";
+  private static final String JOURNAL_KEY = "tidemark.journal";
 
   /**
    * Entries that a directory may contain and still count as empty. The launcher creates {@code
@@ -75,8 +76,10 @@ public record LogDirIdentity(String clusterId, int nodeId, Uuid directoryId, int
     return !NOT_DATA.contains(name);
   }
 
-  LogDirIdentity withFormat(int version) {
-    return new LogDirIdentity(clusterId, nodeId, directoryId, version);
+  /** Rewrites the file of a directory that is in use, in this release's format. */
+  void rewrite(Directory dir, boolean withJournal) throws IOException {
+    BrokerEpochFiles.detachFromMetaProperties(dir);
+    new LogDirIdentity(clusterId, nodeId, directoryId, FORMAT, withJournal).write(dir);
   }
 
   /** Writes the file. The directory must exist. */
@@ -87,7 +90,8 @@ public record LogDirIdentity(String clusterId, int nodeId, Uuid directoryId, int
             + ("cluster.id=" + clusterId + "\n")
             + ("node.id=" + nodeId + "\n")
             + ("directory.id=" + directoryId + "\n")
-            + (FORMAT_KEY + "=" + formatVersion + "\n");
+            + (FORMAT_KEY + "=" + formatVersion + "\n")
+            + (hasJournal ? JOURNAL_KEY + "=true\n" : "");
     dir.writeAtomically(FILE, text.getBytes(StandardCharsets.UTF_8));
   }
 
@@ -108,16 +112,17 @@ public record LogDirIdentity(String clusterId, int nodeId, Uuid directoryId, int
               .formatted(path, FILE, FORMAT_KEY));
     }
     int formatVersion = number(path, properties, FORMAT_KEY);
-    if (formatVersion > JOURNAL_FORMAT) {
+    if (formatVersion > FORMAT) {
       throw new LogDirRejectedException(
           "%s was written by a newer Tidemark (format %d, this version reads up to %d). Nothing was changed; start the newer version."
-              .formatted(path, formatVersion, JOURNAL_FORMAT));
+              .formatted(path, formatVersion, FORMAT));
     }
     return new LogDirIdentity(
         text(path, properties, "cluster.id"),
         number(path, properties, "node.id"),
         directoryId(path, properties),
-        formatVersion);
+        formatVersion,
+        formatVersion == JOURNAL_FORMAT || properties.containsKey(JOURNAL_KEY));
   }
 
   /**

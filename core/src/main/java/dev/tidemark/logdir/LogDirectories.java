@@ -82,7 +82,7 @@ public final class LogDirectories {
       LogDirIdentity identity = found.get(i).orElse(null);
       if (identity == null) {
         Uuid directoryId = i == 0 ? metadataDirId : RandomIds.next(randomness);
-        identity = new LogDirIdentity(clusterId, nodeId, directoryId, LogDirIdentity.BASE_FORMAT);
+        identity = new LogDirIdentity(clusterId, nodeId, directoryId, LogDirIdentity.FORMAT, false);
         identity.write(dirs.get(i));
       }
       identities.add(identity);
@@ -168,6 +168,17 @@ public final class LogDirectories {
       identities.add(identity);
     }
     return identities;
+  }
+
+  /**
+   * Brings a directory of an earlier release to this one's format. The version is raised first,
+   * since that release would ignore a manifest. Can be repeated after a crash.
+   */
+  public static void migrate(Directory dir, LogDirIdentity identity) throws IOException {
+    if (identity.formatVersion() < LogDirIdentity.FORMAT) {
+      identity.rewrite(dir, identity.hasJournal());
+    }
+    CleanerCheckpoint.importOldFile(dir);
   }
 
   /** Whether no broker has used the directory since it was formatted. */

@@ -5,10 +5,10 @@ import dev.tidemark.env.Directory;
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.CorruptLogException;
-import dev.tidemark.log.ExpectedEndMarker;
 import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.LogSummary;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.manifest.ManifestFile;
 import dev.tidemark.shard.Join;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -169,11 +169,13 @@ public final class LogOpener {
     AssignedLog assigned = pending.assigned();
     try {
       LogSummary summary = pending.summary();
-      if (summary != null && summary.matchesFiles(pending.directory())) {
+      List<String> names = summary == null ? List.of() : pending.directory().list();
+      if (summary != null && summary.matchesFiles(pending.directory(), names)) {
         Opened resumed =
             resume(
                 assigned, pending.directory(), summary, pending.options().cleanShutdown(), clock);
         if (resumed.log() != null) {
+          resumed.log().manifest().loadFrom(names); // so that the shard need not
           resumed.log().markSegments();
           syncIfRequired(resumed.log(), pending.syncedByReplay());
         }
@@ -182,9 +184,10 @@ public final class LogOpener {
       if (summary != null && pending.options().cleanShutdown()) {
         summary.markSegmentsIn(assigned.id(), pending.directory());
       }
-      // The marker shows that a sync may have failed. The kernel retries the affected pages only if
+      // An expected end shows that a sync may have failed. The kernel retries the affected pages
+      // only if
       // they are written again.
-      boolean hadFailed = ExpectedEndMarker.read(pending.directory()) > 0;
+      boolean hadFailed = ManifestFile.read(pending.directory()).expectedEndOffset() > 0;
       PartitionLog log =
           openChecked(
               assigned,
@@ -192,25 +195,18 @@ public final class LogOpener {
               hadFailed ? pending.options().withRewrite() : pending.options(),
               pending.syncedByReplay(),
               clock);
-      updateMarker(log, pending, hadFailed);
+      updateExpectedEnd(log, pending);
       return new Opened(assigned, log, null);
     } catch (IOException | RuntimeException e) {
       return new Opened(assigned, null, e);
     }
   }
 
-  /**
-   * Writes the {@link ExpectedEndMarker} if the log is shorter than expected. An existing marker is
-   * deleted here only for a log with no other replica; a replicated log keeps it until the replica
-   * is admitted.
-   */
-  private static void updateMarker(PartitionLog log, PendingOpen pending, boolean hadMarker)
-      throws IOException {
+  /** Records the expected end of a log that is shorter, until the replica is admitted. */
+  private static void updateExpectedEnd(PartitionLog log, PendingOpen pending) throws IOException {
     try {
       if (log.logEndOffset() < pending.expectedEndOffset()) {
-        ExpectedEndMarker.raise(log.dir(), pending.expectedEndOffset());
-      } else if (hadMarker && pending.options().marking() == LogOpenOptions.Marking.NONE) {
-        ExpectedEndMarker.delete(log.dir());
+        log.manifest().expectEnd(pending.expectedEndOffset());
       }
     } catch (IOException e) {
       LogCloser.closeQuietly(log);

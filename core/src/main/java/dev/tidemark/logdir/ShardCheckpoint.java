@@ -90,16 +90,9 @@ public final class ShardCheckpoint {
     submit(limits -> files.add(entry), done);
   }
 
-  /**
-   * Drops the cleaner offset of a log that moves away. Truncations elsewhere would not lower it, so
-   * it would apply to other records if the log returned.
-   */
-  public void dropCleaned(LogId id, Consumer<@Nullable Throwable> done) {
-    submit(limits -> files.dropCleaned(id), done);
-  }
-
-  public void writeCleaned(Map<LogId, Long> offsets, Consumer<@Nullable Throwable> done) {
-    submit(limits -> files.writeCleaned(share, offsets, limits), done);
+  /** See {@link CleanerCheckpoint#update}. */
+  public void writeCleaned(LogId id, long offset, Consumer<@Nullable Throwable> done) {
+    submit(limits -> CleanerCheckpoint.update(logDir, id, offset), done);
   }
 
   /**

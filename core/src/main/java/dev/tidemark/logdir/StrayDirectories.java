@@ -1,9 +1,10 @@
 package dev.tidemark.logdir;
 
 import dev.tidemark.env.Directory;
-import dev.tidemark.log.ExpectedEndMarker;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionFiles;
+import dev.tidemark.log.manifest.ManifestFile;
+import dev.tidemark.log.manifest.ReplicaManifest;
 import dev.tidemark.quorum.SingleVoterLog;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -246,7 +247,7 @@ public final class StrayDirectories {
       Directory empty = logDir.directory().directory(id.dirName());
       empty.create();
       logDir.added(id);
-      ExpectedEndMarker.raise(empty, ExpectedEndMarker.UNKNOWN);
+      ManifestFile.expectEnd(empty, ReplicaManifest.UNKNOWN_END);
     } catch (IOException e) {
       LOG.error("Cannot create an empty replica of {} in {}", id, logDir.directory().path(), e);
       if (image.topics().getPartition(id.topicId(), id.partition()).replicas.length > 1) {

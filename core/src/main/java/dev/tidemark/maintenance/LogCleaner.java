@@ -1,27 +1,27 @@
 package dev.tidemark.maintenance;
 
 import dev.tidemark.config.LogCleanerConfig;
-import dev.tidemark.env.Directory;
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
-import dev.tidemark.log.CleanedSegment;
 import dev.tidemark.log.Cleaner;
-import dev.tidemark.log.CleanerBounds;
+import dev.tidemark.log.Compaction;
 import dev.tidemark.log.DirtySection;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
-import dev.tidemark.log.PurgeMark;
 import dev.tidemark.logdir.LogDirectory;
+import dev.tidemark.metadata.ClusterFeatures;
+import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.partition.HostedLogs;
 import dev.tidemark.partition.Partitions;
 import dev.tidemark.replica.HostedReplica;
+import dev.tidemark.replica.PartitionFollower;
+import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.shard.RestartingShard;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,10 +31,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compacts the logs of topics with {@code cleanup.policy=compact}, one at a time: overdue logs
- * first, then by dirty ratio. I/O runs in bounded background steps, between which the data shard
- * swaps in the finished segments. A log that fails is quarantined for a while, and the others are
- * still compacted. Owned by the data shard.
+ * Compacts the logs of topics with {@code cleanup.policy=compact}, one at a time. It applies the
+ * marks that leaders have decided, and decides those of this shard's leaders: overdue logs first,
+ * then by dirty ratio. I/O runs in bounded background steps, between which the data shard swaps in
+ * the finished segments. A log that fails is quarantined for a while, and the others are still
+ * compacted. Owned by the data shard.
  */
 public final class LogCleaner {
   private static final Logger LOG = LoggerFactory.getLogger(LogCleaner.class);
@@ -51,7 +52,8 @@ public final class LogCleaner {
   private final CleanerPermit permit;
   private boolean hasPermit;
   private LogCleanerConfig config;
-  private final CleanerOffsets offsets = new CleanerOffsets();
+  private final MetadataView view;
+  private boolean decidesNext;
   private final Map<LogId, Quarantine> quarantined = new HashMap<>();
   private final Set<PartitionLog> waiting = new LinkedHashSet<>();
   private long visits;
@@ -65,15 +67,10 @@ public final class LogCleaner {
   /** How long a failed log is skipped, and how often its backoff has doubled. */
   private record Quarantine(long untilMs, int doublings) {}
 
-  private record Candidate(HostedReplica replica, DirtySection section, int generation) {
-    /** After a truncation, other records may have taken the offsets of the section. */
-    boolean isOutdated() {
-      return generation != replica.marks().generation();
-    }
-
-    boolean isBetterThan(@Nullable Candidate other) {
-      return other == null
-          || (section.overdue() && !other.section.overdue())
+  /** A log for which a mark is due. */
+  private record Candidate(HostedReplica replica, DirtySection section) {
+    boolean isBetterThan(Candidate other) {
+      return (section.overdue() && !other.section.overdue())
           || (section.overdue() == other.section.overdue()
               && section.cleanableRatio() > other.section.cleanableRatio());
     }
@@ -82,46 +79,29 @@ public final class LogCleaner {
   public LogCleaner(
       Shard shard,
       Partitions partitions,
+      MetadataView view,
       HostedLogs logs,
       CleanerPermit permit,
       LogCleanerConfig config) {
     this.permit = permit;
+    this.view = view;
     this.shard = new RestartingShard(shard, "the log cleaner", this::restart);
     this.partitions = partitions;
     this.logs = logs;
     this.config = config;
   }
 
-  /** Even a disabled cleaner corrects its checkpoint, which it may use after a later restart. */
   public void start() {
     isEnabled = config.enabled();
-    List<Directory> logDirs = logs.logDirs().stream().map(LogDirectory::directory).toList();
-    List<PartitionLog> opened = new ArrayList<>();
-    partitions.visitReplicas(replica -> opened.add(replica.log()));
-    shard
-        .background()
-        .run(
-            QUEUE,
-            () -> CleanerOffsets.read(logDirs),
-            Reply.of(
-                read -> restoreOffsets(read, opened),
-                failure -> LOG.debug("Cannot read the cleaner checkpoint", failure),
-                () -> scheduleNext(config.backoffMs())));
+    partitions.activeLogs().setCleanerWakeup(this::wake);
+    scheduleNext(config.backoffMs());
   }
 
-  /**
-   * Also corrects the checkpoint if a log is shorter or gone. Once that log has been copied again,
-   * the next startup would take its old offset for that of the new records.
-   */
-  private void restoreOffsets(Map<String, Map<LogId, Long>> read, List<PartitionLog> opened) {
-    offsets.restore(read, logs.logDirs(), opened);
-    for (LogDirectory logDir : logs.onlineLogDirs()) {
-      Map<LogId, Long> stored =
-          new HashMap<>(read.getOrDefault(logDir.directory().path(), Map.of()));
-      stored.keySet().removeIf(id -> !partitions.owns(id));
-      if (!stored.equals(offsets.of(logDir, partitions))) {
-        writeCheckpoint(logDir);
-      }
+  private void wake() {
+    Timers.Timer backoff = timer;
+    if (isIdle && backoff != null) {
+      scheduleNext(0); // first, so that the old timer stays if this throws
+      backoff.cancel();
     }
   }
 
@@ -179,28 +159,75 @@ public final class LogCleaner {
   private void cleanNext() {
     isIdle = false;
     collectChangedLogs();
-    Candidate best = null;
-    for (Iterator<PartitionLog> all = waiting.iterator(); all.hasNext(); ) {
-      PartitionLog log = all.next();
-      HostedReplica replica = partitions.replicaOf(log);
-      visits++;
-      if (replica == null || !mayBeCompacted(log)) {
-        all.remove();
-        continue;
-      }
-      Candidate candidate = candidate(replica);
-      if (candidate == null && !isSkipped(log.id()) && !changesWithTime(log)) {
-        all.remove();
-      } else if (candidate != null && candidate.isBetterThan(best)) {
-        best = candidate;
-      }
-    }
-    if (best == null) {
+    List<HostedReplica> marked = new ArrayList<>();
+    List<Candidate> due = new ArrayList<>();
+    waiting.removeIf(log -> !visit(log, marked, due));
+    Candidate best =
+        due.stream().reduce((one, other) -> other.isBetterThan(one) ? other : one).orElse(null);
+    if (best == null && marked.isEmpty()) {
       scheduleNext(config.backoffMs());
     } else if (hasPermit || permit.acquire(shard, this::onPermit)) {
       hasPermit = true;
-      chosen = best.replica().log().id();
-      startWhenSynced(best, 0);
+      // Taking turns keeps other brokers' marks from starving this one's leaders, and the reverse.
+      Candidate deciding = decidesNext || marked.isEmpty() ? best : null;
+      decidesNext = deciding == null;
+      HostedReplica replica = deciding == null ? marked.get(0) : deciding.replica();
+      chosen = replica.log().id();
+      waiting.remove(replica.log());
+      waiting.add(replica.log());
+      if (deciding != null) {
+        decide(deciding);
+      }
+      startWhenSynced(replica, 0);
+    }
+  }
+
+  /** Adds a log to the work that it has. Returns false if it needs no visit until it changes. */
+  private boolean visit(PartitionLog log, List<HostedReplica> marked, List<Candidate> due) {
+    HostedReplica replica = partitions.replicaOf(log);
+    visits++;
+    if (replica == null || !mayBeCompacted(log)) {
+      return false;
+    }
+    if (isSkipped(log.id()) || replica.role() == null) {
+      return true;
+    }
+    try {
+      Compaction.Need need = log.compaction().passes().need(replica.highWatermark());
+      if (need == Compaction.Need.RECORDS) {
+        return true;
+      }
+      Candidate candidate = candidate(replica);
+      // A leader's cleaner that keeps failing must not stop those of its followers.
+      boolean isFree = need == Compaction.Need.NOTHING || quarantined.containsKey(log.id());
+      if (candidate != null && isFree && decides(replica.role())) {
+        due.add(candidate);
+      } else if (need != Compaction.Need.NOTHING) {
+        marked.add(replica);
+      }
+      return candidate != null || need != Compaction.Need.NOTHING || changesWithTime(log);
+    } catch (IOException e) {
+      quarantine(log.id(), e);
+      return true;
+    }
+  }
+
+  /** A leader of an earlier release sends no marks, so its followers decide their own. */
+  private boolean decides(@Nullable PartitionReplica role) {
+    return role instanceof PartitionLeader leader
+        ? !leader.compaction().isHeld()
+        : role instanceof PartitionFollower follower
+            && follower.matchesLeader()
+            && !ClusterFeatures.supportsCompactionMarks(view.image(), follower.leaderId());
+  }
+
+  private static void decide(Candidate candidate) {
+    PartitionLog log = candidate.replica().log();
+    PartitionLeader leader = candidate.replica().leader();
+    if (leader == null) {
+      log.compaction().decide(candidate.section(), log.logEndOffset());
+    } else {
+      leader.compaction().decide(candidate.section());
     }
   }
 
@@ -221,8 +248,10 @@ public final class LogCleaner {
     }
   }
 
+  /** A mark is applied even if the policy has changed since, or the replicas would differ. */
   private static boolean mayBeCompacted(PartitionLog log) {
-    return log.config().compact() && log.segmentCount() > 1;
+    return (log.config().compact() && log.segmentCount() > 1)
+        || !log.manifest().loaded().compaction().isApplied(log.logStartOffset());
   }
 
   /**
@@ -239,24 +268,15 @@ public final class LogCleaner {
     return visits;
   }
 
-  private @Nullable Candidate candidate(HostedReplica replica) {
+  private static @Nullable Candidate candidate(HostedReplica replica) throws IOException {
     PartitionLog log = replica.log();
-    if (isSkipped(log.id())) {
-      return null;
-    }
-    try {
-      DirtySection section =
-          log.compaction().dirtySection(log.compaction().cleanEndOffset(), replica.highWatermark());
-      if (section == null) {
-        return null;
-      }
-      boolean isCleanable =
-          section.overdue() || section.cleanableRatio() > log.config().minCleanableDirtyRatio();
-      return isCleanable ? new Candidate(replica, section, replica.marks().generation()) : null;
-    } catch (IOException e) {
-      quarantine(log.id(), e);
-      return null;
-    }
+    DirtySection section =
+        log.config().compact() ? log.compaction().dirtySection(replica.highWatermark()) : null;
+    return section != null
+            && (section.overdue()
+                || section.cleanableRatio() > log.config().minCleanableDirtyRatio())
+        ? new Candidate(replica, section)
+        : null;
   }
 
   /**
@@ -284,46 +304,37 @@ public final class LogCleaner {
         backoffMs / 1000);
   }
 
-  /**
-   * Starts the pass once the log has been flushed. The transaction markers that put the section
-   * below the last stable offset must be durable before older records are removed.
-   */
-  private void startWhenSynced(Candidate candidate, int polls) {
+  /** Starts the pass once the log has been rolled and flushed. */
+  private void startWhenSynced(HostedReplica replica, int polls) {
     if (stopped) {
       return;
     }
-    if (!isCurrent(candidate.replica()) || candidate.isOutdated() || polls > MAX_SYNC_POLLS) {
-      scheduleNext(config.backoffMs());
-    } else if (candidate.replica().log().syncedEndOffset() < candidate.section().mustBeSyncedTo()) {
-      startFlush(candidate.replica());
-      timer = shard.timers().schedule(SYNC_POLL_MS, () -> startWhenSynced(candidate, polls + 1));
-    } else {
-      startPass(candidate);
-    }
-  }
-
-  private static void startFlush(HostedReplica replica) {
     PartitionReplica role = replica.role();
-    if (role != null) {
-      role.startFlush();
+    if (role == null || !isCurrent(replica) || polls > MAX_SYNC_POLLS) {
+      scheduleNext(config.backoffMs());
+      return;
     }
-  }
-
-  private void startPass(Candidate candidate) {
-    PartitionLog log = candidate.replica().log();
-    CleanerBounds bounds = config.bounds();
+    LogId id = replica.log().id();
+    Compaction passes = replica.log().compaction().passes();
     try {
-      Cleaner cleaner =
-          log.compaction()
-              .clean(
-                  candidate.section(),
-                  bounds,
-                  candidate.replica().startCompaction(),
-                  logs.roles().isReplicated(log.id()));
-      running = cleaner;
-      step(candidate, cleaner);
+      Compaction.Need need = passes.need(replica.highWatermark());
+      switch (need) {
+        case NOTHING, RECORDS -> scheduleNext(config.backoffMs());
+        case ROLL, FLUSH -> {
+          if (need == Compaction.Need.ROLL) {
+            passes.startRoll();
+          } else {
+            role.startFlush();
+          }
+          timer = shard.timers().schedule(SYNC_POLL_MS, () -> startWhenSynced(replica, polls + 1));
+        }
+        case PASS -> {
+          running = passes.start(config.bounds(), logs.roles().isReplicated(id));
+          step(replica, running);
+        }
+      }
     } catch (IOException e) {
-      quarantine(log.id(), e);
+      quarantine(id, e);
       scheduleNext(0);
     }
   }
@@ -334,7 +345,7 @@ public final class LogCleaner {
         && replica.equals(partitions.replicaOf(replica.log()));
   }
 
-  private void step(Candidate candidate, Cleaner cleaner) {
+  private void step(HostedReplica replica, Cleaner cleaner) {
     long startMs = shard.clock().monotonicMs();
     shard
         .background()
@@ -342,18 +353,18 @@ public final class LogCleaner {
             QUEUE,
             () -> cleaner.step(STEP_BYTES),
             Reply.of(
-                progress -> onStep(candidate, cleaner, progress, startMs),
-                failure -> onStepFailed(candidate, cleaner, failure)));
+                progress -> onStep(replica, cleaner, progress, startMs),
+                failure -> onStepFailed(replica, cleaner, failure)));
   }
 
-  private void onStepFailed(Candidate candidate, Cleaner cleaner, Throwable failure) {
+  private void onStepFailed(HostedReplica replica, Cleaner cleaner, Throwable failure) {
     if (stopped) {
       return;
     }
-    PartitionLog log = candidate.replica().log();
-    if (!isCurrent(candidate.replica())) {
+    PartitionLog log = replica.log();
+    if (!isCurrent(replica)) {
       abortPass(cleaner, 0);
-    } else if (!log.compaction().hasSourcesOf(cleaner)) {
+    } else if (!log.compaction().passes().hasSourcesOf(cleaner)) {
       abortChanged(log, cleaner); // retention has renamed a source segment
     } else {
       quarantine(log.id(), failure);
@@ -362,30 +373,27 @@ public final class LogCleaner {
   }
 
   private void onStep(
-      Candidate candidate, Cleaner cleaner, Cleaner.Progress progress, long startMs) {
+      HostedReplica replica, Cleaner cleaner, Cleaner.Progress progress, long startMs) {
     if (stopped) {
       return;
     }
-    if (!isCurrent(candidate.replica())) {
+    if (!isCurrent(replica)) {
       abortPass(cleaner, 0);
-    } else if (progress == Cleaner.Progress.DONE) {
-      finish(candidate, cleaner);
-    } else if (progress == Cleaner.Progress.MORE || swapIn(candidate, cleaner)) {
-      throttle(startMs, () -> step(candidate, cleaner));
+    } else if (apply(replica, cleaner, progress)) {
+      if (progress == Cleaner.Progress.DONE) {
+        finish(replica, cleaner);
+      } else {
+        throttle(startMs, () -> step(replica, cleaner));
+      }
     }
   }
 
-  /** Swaps in the finished segment. Returns false if the pass was abandoned. */
-  private boolean swapIn(Candidate candidate, Cleaner cleaner) {
-    PartitionLog log = candidate.replica().log();
+  /** Returns false if the pass was abandoned. */
+  private boolean apply(HostedReplica replica, Cleaner cleaner, Cleaner.Progress progress) {
+    PartitionLog log = replica.log();
     try {
-      CleanedSegment cleaned = cleaner.takeReady();
-      if (log.compaction().replaceSegments(cleaned)) {
-        PurgeMark purged = cleaned.purgeMark();
-        if (purged != null) {
-          candidate.replica().marks().setPurgeMark(purged);
-        }
-        deleteRemovedFiles(candidate.replica());
+      if (log.compaction().passes().onStep(cleaner, progress)) {
+        deleteRemovedFiles(replica);
         return true;
       }
       abortChanged(log, cleaner);
@@ -416,24 +424,27 @@ public final class LogCleaner {
     }
   }
 
-  private void finish(Candidate candidate, Cleaner cleaner) {
-    PartitionLog log = candidate.replica().log();
+  private void finish(HostedReplica replica, Cleaner cleaner) {
+    PartitionLog log = replica.log();
     quarantined.remove(log.id());
-    offsets.onCompacted(log, cleaner.cleanEndOffset());
+
     LOG.info(
         "Compacted {} up to offset {}: {} bytes became {}",
         log.id(),
         cleaner.cleanEndOffset(),
-        candidate.section().cleanBytes() + candidate.section().dirtyBytes(),
+        cleaner.sourceBytes(),
         cleaner.bytesWritten());
-    logs.onlineLogDirs().stream().filter(one -> one.holds(log.id())).forEach(this::writeCheckpoint);
+    logs.onlineLogDirs().stream()
+        .filter(one -> one.holds(log.id()))
+        .forEach(one -> writeCheckpoint(one, log));
     scheduleNext(0);
   }
 
-  private void writeCheckpoint(LogDirectory logDir) {
+  private void writeCheckpoint(LogDirectory logDir, PartitionLog log) {
     logs.checkpointIn(logDir)
         .writeCleaned(
-            offsets.of(logDir, partitions),
+            log.id(),
+            log.compaction().cleanEndOffset(),
             failure -> {
               if (failure != null) {
                 LOG.warn("Cannot write the cleaner checkpoint: {}", failure.getMessage());

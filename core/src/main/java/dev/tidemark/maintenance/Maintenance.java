@@ -185,6 +185,7 @@ public final class Maintenance {
     HostedReplica replica = partitions.replicaOf(partition.log());
     boolean moved = replica != null && replica.takeHighWatermarkMoved();
     if (partition.log().takeChanged() || moved) {
+      partition.log().saveManifest();
       partitions.markChanged(partition.log().id());
     }
   }

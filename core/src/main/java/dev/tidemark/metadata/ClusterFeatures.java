@@ -7,6 +7,8 @@ import java.util.TreeMap;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.metadata.BrokerRegistration;
+import org.apache.kafka.metadata.VersionRange;
 import org.apache.kafka.server.common.Feature;
 import org.apache.kafka.server.common.GroupVersion;
 import org.apache.kafka.server.common.MetadataVersion;
@@ -25,6 +27,7 @@ public final class ClusterFeatures {
   public static final short REPLICA_ROUNDS_LEVEL = 4;
 
   private static final short FIRST_LEVEL_WITH_TRANSACTIONS = 2;
+  private static final short FIRST_LEVEL_WITH_COMPACTION_MARKS = 4;
   private static final short OFF = 0;
 
   private ClusterFeatures() {}
@@ -128,6 +131,14 @@ public final class ClusterFeatures {
   /** Whether a replica round can take the place of the lease. */
   public static boolean hasReplicaRounds(MetadataImage image) {
     return tidemarkLevel(image) >= REPLICA_ROUNDS_LEVEL;
+  }
+
+  /** Whether a broker's release knows compaction marks. That needs no finalized level. */
+  public static boolean supportsCompactionMarks(MetadataImage image, int brokerId) {
+    BrokerRegistration broker = image.cluster().broker(brokerId);
+    VersionRange range =
+        broker == null ? null : broker.supportedFeatures().get(MetadataBootstrap.TIDEMARK_FEATURE);
+    return range != null && range.max() >= FIRST_LEVEL_WITH_COMPACTION_MARKS;
   }
 
   private static short tidemarkLevel(MetadataImage image) {

@@ -284,6 +284,7 @@ public final class Broker {
     LogDirectories.requireMetadataLog(directories, canFetchMetadataLog());
     List<LogDirectory> logDirs = new ArrayList<>();
     for (int i = 0; i < directories.size(); i++) {
+      LogDirectories.migrate(directories.get(i), identities.get(i));
       logDirs.add(LogDirectory.load(directories.get(i), identities.get(i).directoryId(), bootId));
     }
     for (LogDirectory logDir : logDirs) {

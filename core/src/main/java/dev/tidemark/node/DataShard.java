@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import dev.tidemark.acl.Authorization;
 import dev.tidemark.api.CoordinatorProofs;
 import dev.tidemark.api.ServingLease;
-import dev.tidemark.compare.LargeScans;
 import dev.tidemark.compare.ReplicaComparer;
 import dev.tidemark.config.AuthorizerConfigs;
 import dev.tidemark.config.BrokerConfig;
@@ -92,7 +91,6 @@ final class DataShard {
       ClientQuotas quotas,
       SharedThrottles throttles,
       LinkQuotas linkQuotas,
-      LargeScans largeScans,
       Supplier<Handlers> services,
       Consumer<String> fatalErrorHandler) {}
 
@@ -158,7 +156,6 @@ final class DataShard {
             view,
             dialer,
             calls,
-            node.largeScans,
             (id, offset) -> storage().scrubber().suspect(id, offset));
     ReplicationConfig replicating = config.replication(config.cluster().interBrokerListener());
     SourceChecks sources =

@@ -2,7 +2,6 @@ package dev.tidemark.node;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.tidemark.compare.LargeScans;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.env.Shard;
@@ -142,7 +141,6 @@ final class DataShards {
                 config.get(SupportedConfigs.QUOTA_WINDOW_NUM)),
             new SharedThrottles(window),
             new LinkQuotas(window),
-            new LargeScans(config.heap().maxLargeScans()),
             this::services,
             fatalErrorHandler);
     all =

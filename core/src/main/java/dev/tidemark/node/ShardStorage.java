@@ -121,7 +121,8 @@ final class ShardStorage {
             config.logRetentionCheckIntervalMs(),
             replication);
     this.cleaner =
-        new LogCleaner(shard, partitions, logs, node.cleanerPermit(), LogCleanerConfig.of(config));
+        new LogCleaner(
+            shard, partitions, view, logs, node.cleanerPermit(), LogCleanerConfig.of(config));
     this.scrubber =
         new Scrubber(
             shard,

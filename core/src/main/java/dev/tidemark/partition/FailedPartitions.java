@@ -5,10 +5,10 @@ import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Shortage;
 import dev.tidemark.log.CorruptLogException;
-import dev.tidemark.log.ExpectedEndMarker;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.manifest.ManifestFile;
 import dev.tidemark.logdir.LogCloser;
 import dev.tidemark.logdir.LogDirCheckpoint;
 import dev.tidemark.logdir.LogDirWork;
@@ -146,9 +146,15 @@ public final class FailedPartitions {
       Failed entry = withdraw(log.id());
       add(entry);
       if (entry.expectedEndOffset() > 0) {
-        // Writes the marker now in case the process is killed. If the write fails, it is repeated
+        // Writes it now in case the process is killed. If the write fails, it is repeated
         // before the log is reopened.
-        work.run(QUEUE, () -> markExpectedEnd(entry), Reply.whenDone(failure -> {}));
+        work.run(
+            QUEUE,
+            () -> {
+              log.manifest().expectEnd(entry.expectedEndOffset());
+              return log;
+            },
+            Reply.whenDone(failure -> {}));
       }
     }
   }
@@ -182,12 +188,6 @@ public final class FailedPartitions {
     }
     withdrawals.onFailed(id, role.leaderEpoch());
     return new Failed(id, true, role.storedEndOffset(), role.log().logEndOffset());
-  }
-
-  private Failed markExpectedEnd(Failed entry) throws IOException {
-    Directory partition = logDir.directory().directory(entry.id().dirName());
-    ExpectedEndMarker.raise(partition, entry.expectedEndOffset());
-    return entry;
   }
 
   /** Handles a log that could not be opened. Its partition is offline. */
@@ -419,8 +419,9 @@ public final class FailedPartitions {
             log.scrubbing().requireNotCondemned();
           }
           if (entry.expectedEndOffset() > 0) {
-            logDir.directory().directory(entry.id().dirName()).create();
-            Failed unused = markExpectedEnd(entry);
+            Directory partition = logDir.directory().directory(entry.id().dirName());
+            partition.create();
+            ManifestFile.expectEnd(partition, entry.expectedEndOffset());
           }
           return opener.open();
         },

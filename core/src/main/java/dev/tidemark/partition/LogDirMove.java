@@ -363,15 +363,15 @@ final class LogDirMove {
     LogDirCheckpoint.Entry entry = checkpointEntryFor(to);
     to.remember(entry);
     moves.takeOffline(id, "it is moving to " + to.directory().path());
-    // Only the checkpoint has the log start offset, so it is written before the copy is renamed.
+    // Only the checkpoint has the high watermark, so it is written before the copy is renamed.
     port.checkpoint(to)
-        .add(entry, failure -> afterOldLogDir(() -> replace(futureLog, source, attempt, failure)));
-  }
-
-  /** A failure to write there is ignored, since a move may be meant to leave a bad disk. */
-  private void afterOldLogDir(Runnable next) {
-    port.checkpoint(from)
-        .dropCleaned(id, ignored -> port.work(from).afterQueued(PartitionReplica.SYNCS, next));
+        .add(
+            entry,
+            failure ->
+                port.work(from)
+                    .afterQueued(
+                        PartitionReplica.SYNCS,
+                        () -> replace(futureLog, source, attempt, failure)));
   }
 
   private LogDirCheckpoint.Entry checkpointEntryFor(LogDirectory home) {

@@ -3,9 +3,9 @@ package dev.tidemark.partition;
 import dev.tidemark.env.Probe;
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Timers;
-import dev.tidemark.log.ExpectedEndMarker;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.manifest.LogEdit;
 import dev.tidemark.membership.LedPartitionCalls;
 import dev.tidemark.membership.WithdrawalRequest;
 import java.io.IOException;
@@ -139,7 +139,7 @@ final class ReplicaWithdrawals {
 
   /** Throws if a log that was just opened must stay offline for now. */
   void admit(PartitionLog log) throws IOException {
-    long expectedEnd = ExpectedEndMarker.read(log.dir());
+    long expectedEnd = log.manifest().loaded().expectedEndOffset();
     Withdrawal withdrawal = pending.get(log.id());
     boolean isShort = log.logEndOffset() < expectedEnd;
     if (isShort && withdrawal != null) {
@@ -155,7 +155,7 @@ final class ReplicaWithdrawals {
               .formatted(log.logEndOffset()));
     }
     if (expectedEnd > 0) {
-      ExpectedEndMarker.delete(log.dir());
+      log.manifest().apply(new LogEdit.Admit());
     }
   }
 

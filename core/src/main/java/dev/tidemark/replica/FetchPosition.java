@@ -1,5 +1,7 @@
 package dev.tidemark.replica;
 
+import dev.tidemark.log.manifest.CompactionMark;
+
 /**
  * The state from which a follower fetches. A response is valid only while the follower is still at
  * the position of its request.
@@ -19,4 +21,5 @@ public record FetchPosition(
     int lastFetchedEpoch,
     long logStartOffset,
     long highWatermark,
-    long verifiedOffset) {}
+    long verifiedOffset,
+    CompactionMark mark) {}

@@ -1,5 +1,7 @@
 package dev.tidemark.replica;
 
+import dev.tidemark.log.manifest.CompactionMark;
+
 /**
  * One partition of a follower's Fetch request.
  *
@@ -25,7 +27,8 @@ public record FollowerFetch(
     long highWatermark,
     int maxBytes,
     boolean atLeastOneBatch,
-    long verifiedOffset) {
+    long verifiedOffset,
+    CompactionMark mark) {
   /** The verified offset of a follower whose release cannot compare logs. */
   public static final long NOT_COMPARABLE = -1;
 
@@ -50,7 +53,8 @@ public record FollowerFetch(
         highWatermark,
         maxBytes,
         atLeastOneBatch,
-        NOT_COMPARABLE);
+        NOT_COMPARABLE,
+        CompactionMark.NONE);
   }
 
   /** The same request, limited to at most {@code bytes}. */
@@ -65,6 +69,7 @@ public record FollowerFetch(
         highWatermark,
         Math.min(maxBytes, bytes),
         atLeastOne,
-        verifiedOffset);
+        verifiedOffset,
+        mark);
   }
 }

@@ -20,6 +20,7 @@ public final class FollowerProof {
   private long verifiedOffset = FollowerFetch.NOT_COMPARABLE;
   private long fullPassDueMs = Long.MIN_VALUE;
   private long differenceOffset;
+  private long compactionHeldUntilMs = Long.MIN_VALUE;
   private boolean awaitsDiscard;
   private boolean wasToldToDiscard;
 
@@ -75,6 +76,19 @@ public final class FollowerProof {
   public void setAwaitsDiscard(boolean value) {
     awaitsDiscard = value;
     wasToldToDiscard |= value;
+  }
+
+  /** Keeps the leader from raising the compaction mark. */
+  public void holdCompactionUntil(long monotonicMs) {
+    compactionHeldUntilMs = monotonicMs;
+  }
+
+  public void releaseCompaction() {
+    compactionHeldUntilMs = Long.MIN_VALUE;
+  }
+
+  boolean holdsCompaction(long nowMs) {
+    return nowMs < compactionHeldUntilMs;
   }
 
   boolean wasToldToDiscard() {

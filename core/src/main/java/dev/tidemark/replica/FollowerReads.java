@@ -4,7 +4,7 @@ import dev.tidemark.env.Probe;
 import dev.tidemark.log.EpochEnd;
 import dev.tidemark.log.LogOffsetOutOfRangeException;
 import dev.tidemark.log.LogRead;
-import dev.tidemark.log.PurgeMark;
+import dev.tidemark.log.manifest.PurgeMark;
 import java.io.IOException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -32,16 +32,17 @@ final class FollowerReads {
       EpochEnd diverging = Divergence.of(leader, fetch);
       if (diverging != null) {
         Probe.FETCH_DIVERGES.reached();
-        return response(diverging, null, AnnouncedRange.NONE, null);
+        return response(diverging, null, AnnouncedRange.NONE, null, null);
       }
       long end = leader.log().logEndOffset();
       PurgeNotice notice = purgeNotice(fetch);
+      CompactionNotice compaction = leader.compaction().noticeFor(fetch);
       if (mayBeEmpty(fetch) && (fetch.maxBytes() > 0 || fetch.atLeastOneBatch())) {
         leader.log().checkBaseOffset(fetch.fetchOffset());
       }
       LogRead read =
           leader.log().read(fetch.fetchOffset(), fetch.maxBytes(), fetch.atLeastOneBatch(), end);
-      return response(null, read, AnnouncedRange.of(leader, fetch, read), notice);
+      return response(null, read, AnnouncedRange.of(leader, fetch, read), notice, compaction);
     } catch (LogOffsetOutOfRangeException e) {
       Probe.FETCH_OUT_OF_RANGE.reached();
       return ReplicaFetchResponse.rejected(Errors.OFFSET_OUT_OF_RANGE, divergingOutside(fetch));
@@ -128,7 +129,8 @@ final class FollowerReads {
       @Nullable EpochEnd diverging,
       @Nullable LogRead read,
       AnnouncedRange range,
-      @Nullable PurgeNotice notice) {
+      @Nullable PurgeNotice notice,
+      @Nullable CompactionNotice compaction) {
     return new ReplicaFetchResponse(
         Errors.NONE,
         leader.highWatermark(),
@@ -137,6 +139,7 @@ final class FollowerReads {
         diverging,
         read,
         range,
-        notice);
+        notice,
+        compaction);
   }
 }

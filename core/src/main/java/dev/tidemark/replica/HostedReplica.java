@@ -3,9 +3,6 @@ package dev.tidemark.replica;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.log.PartitionLog;
-import dev.tidemark.log.Purge;
-import dev.tidemark.log.PurgeMark;
-import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,19 +59,6 @@ public final class HostedReplica {
 
   public ReplicaMarks marks() {
     return marks;
-  }
-
-  /**
-   * Returns which tombstones and markers a cleaner pass may purge. A purge forces every follower
-   * that is below the purge mark to copy the log again, so nothing is purged while such a follower
-   * is fetching. Brokers that are down do not delay a purge.
-   */
-  public Purge startCompaction() throws IOException {
-    PurgeMark mark = marks.purgeMark();
-    long limit = leader == null ? log.logEndOffset() : leader.lowestFetchOffset();
-    Purge purge = new Purge(mark, limit < mark.endOffset() ? 0 : limit);
-    marks.onCompaction(highWatermark(), purge);
-    return purge;
   }
 
   /** The current role; null before the first metadata and after {@link #stop}. */

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param finalEnd whether the leader has stopped appending in its epoch
  * @param range what the leader has announced about the records
  * @param purged null unless this log may have missed tombstones or markers
+ * @param compaction null if the log was never compacted, or the leader is of an earlier release
  */
 public record LeaderResponse(
     Errors error,
@@ -31,7 +32,8 @@ public record LeaderResponse(
     boolean epochVerified,
     boolean finalEnd,
     AnnouncedRange range,
-    @Nullable PurgeNotice purged) {
+    @Nullable PurgeNotice purged,
+    @Nullable CompactionNotice compaction) {
 
   /** A response without flags. */
   public LeaderResponse(
@@ -51,6 +53,7 @@ public record LeaderResponse(
         false,
         false,
         AnnouncedRange.NONE,
+        null,
         null);
   }
 
@@ -71,6 +74,7 @@ public record LeaderResponse(
         epochVerified,
         finalEnd,
         range,
-        purged);
+        purged,
+        compaction);
   }
 }

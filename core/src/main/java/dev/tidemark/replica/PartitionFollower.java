@@ -7,7 +7,6 @@ import dev.tidemark.log.AppendRejectedException;
 import dev.tidemark.log.AppendResult;
 import dev.tidemark.log.EpochEnd;
 import dev.tidemark.log.LogOffsetOutOfRangeException;
-import dev.tidemark.log.PurgeMark;
 import dev.tidemark.log.SegmentRollingException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -39,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * any              STOPPED            the role ends; no state follows
  * </pre>
  *
- * <p>Writing a truncation or a purge mark can outlast a change of state, and delays the next step
+ * <p>Writing a truncation or the manifest can outlast a change of state, and delays the next step
  * in every state.
  */
 public final class PartitionFollower extends PartitionReplica {
@@ -299,7 +298,8 @@ public final class PartitionFollower extends PartitionReplica {
         log().latestEpoch(),
         durableStart.offset(),
         highWatermark(),
-        marks().verifiedOffset());
+        marks().verifiedOffset(),
+        log().manifest().loaded().compaction().mark());
   }
 
   private boolean isCurrent(FetchPosition requested) {
@@ -376,20 +376,13 @@ public final class PartitionFollower extends PartitionReplica {
           leaderId);
       return FollowerStep.BACK_OFF;
     }
-    PurgeNotice purged = response.purged();
-    if (purged != null && !purged.mark().equals(marks().purgeMark())) {
-      return new FollowerPurges(this, truncation).onMissedPurge(purged, leaderStart);
+    FollowerStep instead =
+        new FollowerCompaction(this, truncation)
+            .beforeAppend(requested, response, hasRecords && !sharesPurgeMark);
+    if (instead != null) {
+      return instead;
     }
-    if (marks().takeEmptied() && purged == null && !marks().purgeMark().equals(PurgeMark.NONE)) {
-      // Resets the purge mark, since a truncation has removed all the records that it referred to.
-      new FollowerPurges(this, truncation).adoptPurgeMark(PurgeMark.NONE);
-      return step();
-    }
-    sharesPurgeMark |= purged != null;
-    if (!sharesPurgeMark && hasRecords && log().logEndOffset() < marks().purgeMark().endOffset()) {
-      new FollowerPurges(this, truncation).limitPurgeMark();
-      return step();
-    }
+    sharesPurgeMark |= response.purged() != null;
     if ((!isPrefixOfLeader && !response.epochVerified() && truncation.cannotBeCompared(leaderStart))
         || (hasRecords && truncation.isAllBelow(leaderStart, requireNonNull(records)))) {
       truncation.truncateFullyAndStartAt(leaderStart); // the records are fetched again afterwards
@@ -418,13 +411,13 @@ public final class PartitionFollower extends PartitionReplica {
     return step();
   }
 
-  /** Suspends fetching while a purge mark is written. */
+  /** Suspends fetching while the manifest is written. */
   void beginAdoptingMark() {
     isAdoptingMark = true;
     hasWriteFailed = false;
   }
 
-  /** The truncation or purge mark could not be written, and a timer retries it. */
+  /** The truncation or manifest could not be written, and a timer retries it. */
   void awaitRetry() {
     hasWriteFailed = true;
     stepListener.run();

@@ -107,6 +107,7 @@ public final class PartitionLeader extends PartitionReplica {
     meters = new LeaderMeters(this, epochStartMs);
     isrState.transitionToEpoch(committed, epochStartMs);
     logStart.requireOfFollowers();
+    compaction().onEpochStarted();
     Promotion.completeIfNeeded(this);
     if (committed.quorum() != null) {
       LeaderAppends.appendEpochMarker(this);
@@ -343,8 +344,12 @@ public final class PartitionLeader extends PartitionReplica {
     }
   }
 
-  /** Sends the log start offset to the followers, even if the partition is idle. */
-  void announceLogStart() {
+  public LeaderCompaction compaction() {
+    return new LeaderCompaction(this);
+  }
+
+  /** Sends the log start offset and compaction mark to the followers, even of an idle partition. */
+  void announceRemovals() {
     observers.onLowWatermark(this);
   }
 
@@ -575,6 +580,7 @@ public final class PartitionLeader extends PartitionReplica {
     }
     follower.onFetch(fetch, end, nowMs);
     logStart.onFetch(fetch, nowMs);
+    compaction().onFetch(fetch);
     if (loss != null) {
       loss.onLogStart(fetch.replicaId(), fetch.logStartOffset(), nowMs);
     }

@@ -1,6 +1,6 @@
 package dev.tidemark.replica;
 
-import dev.tidemark.log.PurgeMark;
+import dev.tidemark.log.manifest.PurgeMark;
 
 /**
  * Warns a follower that the leader has removed tombstones or transaction markers at or above the

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param read the records; null with an error or a divergence
  * @param range what the follower checks the records against
  * @param purged null unless the follower may have missed tombstones or markers
+ * @param compaction null if the log was never compacted, or the leader is of an earlier release
  */
 public record ReplicaFetchResponse(
     Errors error,
@@ -28,12 +29,14 @@ public record ReplicaFetchResponse(
     @Nullable EpochEnd diverging,
     @Nullable LogRead read,
     AnnouncedRange range,
-    @Nullable PurgeNotice purged) {
+    @Nullable PurgeNotice purged,
+    @Nullable CompactionNotice compaction) {
   static ReplicaFetchResponse rejected(Errors error) {
     return rejected(error, null);
   }
 
   static ReplicaFetchResponse rejected(Errors error, @Nullable EpochEnd diverging) {
-    return new ReplicaFetchResponse(error, -1, -1, -1, diverging, null, AnnouncedRange.NONE, null);
+    return new ReplicaFetchResponse(
+        error, -1, -1, -1, diverging, null, AnnouncedRange.NONE, null, null);
   }
 }

@@ -1,23 +1,20 @@
 package dev.tidemark.replica;
 
 import dev.tidemark.log.PartitionLog;
-import dev.tidemark.log.Purge;
-import dev.tidemark.log.PurgeMark;
+import dev.tidemark.log.manifest.PurgeMark;
 import java.io.IOException;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A replica's purge mark and comparison results. They persist across roles for as long as the log
- * is open. Owned by the replica's shard.
+ * A replica's comparison results. They persist across roles for as long as the log is open. Owned
+ * by the replica's shard.
  */
 public final class ReplicaMarks {
   private final PartitionLog log;
-  private @Nullable PurgeMark purgeMark;
-  private @Nullable Purge lastPurge;
+
   private long verifiedOffset;
   private long lostStartOffset = Long.MAX_VALUE;
   private long differenceOffset = Long.MAX_VALUE;
-  private long compactionHorizon;
+
   private int generation;
   private boolean isEmptied;
 
@@ -39,15 +36,7 @@ public final class ReplicaMarks {
    * accessed anyway.
    */
   public PurgeMark purgeMark() throws IOException {
-    if (purgeMark == null) {
-      purgeMark = PurgeMark.read(log.dir(), log.logEndOffset());
-    }
-    return purgeMark;
-  }
-
-  /** Applies a mark that has been written to its file. */
-  public void setPurgeMark(PurgeMark written) {
-    purgeMark = written;
+    return log.manifest().current().purged();
   }
 
   /** The offset below which the log was found to match another replica's log. */
@@ -88,24 +77,6 @@ public final class ReplicaMarks {
    */
   public int generation() {
     return generation;
-  }
-
-  /**
-   * The offset below which compaction has worked since the log was opened. No record at or above it
-   * has caused an older record to be removed.
-   */
-  public long compactionHorizon() {
-    return compactionHorizon;
-  }
-
-  void onCompaction(long highWatermark, Purge purge) {
-    compactionHorizon = Math.max(compactionHorizon, highWatermark);
-    lastPurge = purge;
-  }
-
-  /** The purge of the latest compaction pass, which may still be running; null before the first. */
-  @Nullable Purge lastPurge() {
-    return lastPurge;
   }
 
   /** A digest of the range has been computed for a comparison. */
@@ -157,7 +128,7 @@ public final class ReplicaMarks {
     if (log.config().compact() && verifiedOffset > log.logEndOffset()) {
       verifiedOffset = 0; // the truncated records may have caused older ones to be compacted away
     }
-    compactionHorizon = Math.min(compactionHorizon, log.logEndOffset());
+
     verifiedOffset = Math.min(verifiedOffset, log.logEndOffset());
     if (differenceOffset >= log.logEndOffset()) {
       differenceOffset = Long.MAX_VALUE;

@@ -81,7 +81,7 @@ public final class ReplicaRetention {
       return deleted;
     } finally {
       if (log.logStartOffset() > startBefore) {
-        leader.announceLogStart();
+        leader.announceRemovals();
       }
     }
   }

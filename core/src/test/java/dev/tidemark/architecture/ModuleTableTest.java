@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 class ModuleTableTest {
   private static final String ROOT = "dev.tidemark.";
   private static final String COMMON =
-      "env shard protocol protocol.batch protocol.field protocol.request";
+      "env shard log.manifest protocol protocol.batch protocol.field protocol.request";
   private static final String BASE = "log replica replica.fetch quorum metadata";
 
   /** What each package may use besides {@link #COMMON}. Only {@code node} may use everything. */
@@ -33,6 +33,7 @@ class ModuleTableTest {
       protocol.batch:
       protocol.field:
       protocol.request:
+      log.manifest:
       log:
       replica:        log
       replica.fetch:  log replica

@@ -83,13 +83,12 @@ class AbortedAfterFailureTest {
       abort(log);
       log.roll();
       log.flushAndWait();
-      DirtySection section = log.compaction().dirtySection(-1, log.logEndOffset());
-      Cleaner cleaner = log.compaction().clean(section, new CleanerBounds(1 << 16, 0.9, 1 << 12));
+      Cleaner cleaner = Passes.start(log);
       for (int i = 0; cleaner.step(1 << 20) != Cleaner.Progress.SEGMENT_READY; i++) {
         assertThat(i).isLessThan(100);
       }
       failAt(step, isBug);
-      if (catchThrowable(() -> log.compaction().replaceSegments(cleaner.takeReady())) == null) {
+      if (catchThrowable(() -> Passes.swapIn(log, cleaner)) == null) {
         assertThat(step).isGreaterThan(10);
         return;
       }

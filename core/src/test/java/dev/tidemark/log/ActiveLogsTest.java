@@ -112,7 +112,7 @@ class ActiveLogsTest {
     clock.advanceMs(1000);
     logs.forEach(log -> log.updateConfig(compacted));
     runPeriodicWork();
-    doWithEach(log -> assertThat(log.compaction().dirtySection(0, RECORDS)).isNotNull());
+    doWithEach(log -> assertThat(log.compaction().dirtySection(RECORDS)).isNotNull());
   }
 
   @Test

@@ -194,16 +194,11 @@ class BackgroundFilesTest {
     compacted.roll();
     compacted.append(Batches.keyed(-1, -1, -1, false, 0, "other", "value"), 0, AppendOrigin.CLIENT);
     compacted.flushAndWait();
-    Cleaner cleaner =
-        compacted
-            .compaction()
-            .clean(
-                compacted.compaction().dirtySection(-1, 4),
-                new CleanerBounds(1 << 16, 0.9, 1 << 12));
+    Cleaner cleaner = Passes.start(compacted);
     while (cleaner.step(1 << 20) != Cleaner.Progress.SEGMENT_READY) {
       assertThat(compacted.hasPendingRenames()).isFalse();
     }
-    assertThat(compacted.compaction().replaceSegments(cleaner.takeReady())).isTrue();
+    assertThat(Passes.swapIn(compacted, cleaner)).isTrue();
     assertThat(compacted.hasPendingRenames()).isTrue();
 
     assertThat(JournalFixture.values(compacted)).containsExactly("new", "value");

@@ -3,6 +3,8 @@ package dev.tidemark.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.Directory;
+import dev.tidemark.log.manifest.CompactionState;
+import dev.tidemark.log.manifest.LogEdit;
 import dev.tidemark.virtual.SeededRandomness;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;
@@ -37,7 +39,7 @@ final class CompactionHistory {
   private final CleanerBounds bounds;
   private final boolean forgetful;
   PartitionLog log;
-  long firstDirty;
+
   private long checkpoint;
   private int powerLossesAtOpening;
   private int values;
@@ -172,26 +174,20 @@ final class CompactionHistory {
 
   /** Compacts the whole log, which keeps changing between the steps. */
   void compact() throws Exception {
-    DirtySection section = log.compaction().dirtySection(firstDirty, log.logEndOffset());
-    if (section == null) {
+    if (!Passes.decide(log, log.logEndOffset())) {
       return;
     }
-    assertThat(section.endOffsetExclusive())
+    CompactionState before = log.compaction().current();
+    assertThat(before.mark().compactedBelow())
         .isLessThanOrEqualTo(log.lastStableOffset(log.logEndOffset()));
     flush();
-    Cleaner cleaner = log.compaction().clean(section, bounds);
-    Cleaner.Progress progress = cleaner.step(200);
-    while (progress != Cleaner.Progress.DONE) {
-      if (progress == Cleaner.Progress.SEGMENT_READY) {
-        assertThat(log.compaction().replaceSegments(cleaner.takeReady())).isTrue();
-      }
+    Cleaner cleaner = log.compaction().passes().start(bounds, false);
+    while (Passes.step(log, cleaner, 200)) {
       if (random.nextInt(4) == 0) {
         append();
       }
-      progress = cleaner.step(200);
     }
-    assertThat(cleaner.cleanEndOffset()).isGreaterThan(firstDirty);
-    firstDirty = cleaner.cleanEndOffset();
+    assertThat(log.compaction().current()).isNotEqualTo(before);
     Directory folder = dir();
     for (String name : log.takeFilesToDelete()) {
       folder.delete(name);
@@ -201,7 +197,9 @@ final class CompactionHistory {
 
   private void restart() throws Exception {
     if (forgetful && random.nextInt(2) == 0) {
-      firstDirty = random.nextInt(2) == 0 ? -1 : random.nextInt((int) Math.max(1, firstDirty));
+      long clean = log.compaction().cleanEndOffset();
+      long lower = random.nextInt(2) == 0 ? 0 : random.nextInt((int) Math.max(1, clean));
+      log.manifest().apply(new LogEdit.FinishPass(lower, 0, clock.wallMs()));
     }
     boolean clean = random.nextInt(2) == 0;
     long end = log.logEndOffset();

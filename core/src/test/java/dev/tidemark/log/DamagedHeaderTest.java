@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
+import dev.tidemark.log.manifest.ManifestFile;
+import dev.tidemark.log.manifest.ReplicaManifest;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -51,7 +53,8 @@ class DamagedHeaderTest {
     overwrite(offset, 0, ByteBuffer.allocate(Long.BYTES).putLong(raised).array());
 
     assertThat(recover(0).logEndOffset()).isEqualTo(offset);
-    assertThat(ExpectedEndMarker.read(fixture.dir())).isEqualTo(ExpectedEndMarker.UNKNOWN);
+    assertThat(ManifestFile.read(fixture.dir()).expectedEndOffset())
+        .isEqualTo(ReplicaManifest.UNKNOWN_END);
   }
 
   /**
@@ -64,7 +67,8 @@ class DamagedHeaderTest {
     overwrite(offset, field, value);
 
     assertThat(recoverFromPowerLoss().logEndOffset()).isEqualTo(offset);
-    assertThat(ExpectedEndMarker.read(fixture.dir())).isEqualTo(ExpectedEndMarker.UNKNOWN);
+    assertThat(ManifestFile.read(fixture.dir()).expectedEndOffset())
+        .isEqualTo(ReplicaManifest.UNKNOWN_END);
   }
 
   /** A consumer that does not check CRCs would skip all offsets that the batch claims. */
@@ -84,7 +88,7 @@ class DamagedHeaderTest {
     fixture.truncateFile(FileNames.of(PER_SEGMENT, FileNames.LOG), PER_SEGMENT * batchBytes - 1);
 
     assertThat(recoverFromPowerLoss().logEndOffset()).isEqualTo(5);
-    assertThat(ExpectedEndMarker.read(fixture.dir())).isZero();
+    assertThat(ManifestFile.read(fixture.dir()).expectedEndOffset()).isZero();
   }
 
   @ParameterizedTest
@@ -93,7 +97,8 @@ class DamagedHeaderTest {
     fixture.truncateFile(FileNames.of(0, FileNames.LOG), batchBytes + extraBytes);
 
     assertThat(recoverFromPowerLoss().logEndOffset()).isEqualTo(1);
-    assertThat(ExpectedEndMarker.read(fixture.dir())).isEqualTo(ExpectedEndMarker.UNKNOWN);
+    assertThat(ManifestFile.read(fixture.dir()).expectedEndOffset())
+        .isEqualTo(ReplicaManifest.UNKNOWN_END);
   }
 
   private PartitionLog recoverFromPowerLoss() throws IOException {
@@ -144,7 +149,7 @@ class DamagedHeaderTest {
     }
 
     assertThat(recover(log.recoveryPoint()).logEndOffset()).isEqualTo(11);
-    assertThat(ExpectedEndMarker.read(fixture.dir())).isZero();
+    assertThat(ManifestFile.read(fixture.dir()).expectedEndOffset()).isZero();
   }
 
   @ParameterizedTest
@@ -216,7 +221,8 @@ class DamagedHeaderTest {
     fixture.overwrite(FileNames.of(PER_SEGMENT, FileNames.LOG), 3 * batchBytes + 16, (byte) 0);
 
     assertThat(recoverFromPowerLoss().logEndOffset()).isEqualTo(6);
-    assertThat(ExpectedEndMarker.read(fixture.dir())).isEqualTo(ExpectedEndMarker.UNKNOWN);
+    assertThat(ManifestFile.read(fixture.dir()).expectedEndOffset())
+        .isEqualTo(ReplicaManifest.UNKNOWN_END);
   }
 
   @Test
@@ -225,7 +231,8 @@ class DamagedHeaderTest {
     overwrite(5, 0, ByteBuffer.allocate(Long.BYTES).putLong(69).array());
 
     assertThat(recover(0).logEndOffset()).isEqualTo(5);
-    assertThat(ExpectedEndMarker.read(fixture.dir())).isEqualTo(ExpectedEndMarker.UNKNOWN);
+    assertThat(ManifestFile.read(fixture.dir()).expectedEndOffset())
+        .isEqualTo(ReplicaManifest.UNKNOWN_END);
   }
 
   @Test
@@ -247,9 +254,9 @@ class DamagedHeaderTest {
     log.roll();
     log.flushAndWait();
     overwrite(offset, field, value);
-    DirtySection section = log.compaction().dirtySection(-1, log.logEndOffset());
+    assertThat(Passes.decide(log, log.logEndOffset())).isTrue();
     var bounds = new CleanerBounds(1 << 16, 0.9, batchBytes);
-    Cleaner cleaner = log.compaction().clean(section, bounds, new Purge(PurgeMark.NONE, 0), true);
+    Cleaner cleaner = log.compaction().passes().start(bounds, true);
 
     assertThatThrownBy(
             () -> {

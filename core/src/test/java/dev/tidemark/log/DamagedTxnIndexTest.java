@@ -174,14 +174,13 @@ class DamagedTxnIndexTest {
     abort(log, 1);
     log.roll();
     log.flushAndWait();
-    DirtySection section = log.compaction().dirtySection(-1, log.logEndOffset());
-    Cleaner cleaner = log.compaction().clean(section, new CleanerBounds(1 << 16, 0.9, 1 << 12));
+    Cleaner cleaner = Passes.start(log);
     for (int steps = 0; cleaner.step(1 << 20) != Cleaner.Progress.SEGMENT_READY; steps++) {
       assertThat(steps).isLessThan(100);
     }
     bytesRead[0] = 0;
 
-    assertThat(log.compaction().replaceSegments(cleaner.takeReady())).isTrue();
+    assertThat(Passes.swapIn(log, cleaner)).isTrue();
 
     assertThat(bytesRead[0]).isZero();
     assertThat(folder.exists(INDEX)).isTrue();

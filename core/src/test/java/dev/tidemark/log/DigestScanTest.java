@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
@@ -24,13 +23,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class DigestScanTest {
-  private static final CleanerBounds BOUNDS = new CleanerBounds(1 << 16, 0.9, 1 << 12);
 
   /** One replica, on its own disk. */
   private static final class Replica {
     final LogFixture fixture = new LogFixture();
     PartitionLog log;
-    long firstDirty = -1;
 
     Replica(boolean compacts) throws IOException {
       fixture.settings = fixture.settings.withCompact(compacts).withDeleteRetentionMs(1_000);
@@ -48,28 +45,23 @@ class DigestScanTest {
       fixture.clock.advanceMs(600);
       log.roll();
       log.flushAndWait();
-      DirtySection section = log.compaction().dirtySection(firstDirty, log.logEndOffset());
-      if (section != null) {
-        Cleaner cleaner = log.compaction().clean(section, BOUNDS);
-        for (var now = cleaner.step(1 << 20);
-            now != Cleaner.Progress.DONE;
-            now = cleaner.step(1 << 20)) {
-          if (now == Cleaner.Progress.SEGMENT_READY) {
-            assertThat(log.compaction().replaceSegments(cleaner.takeReady())).isTrue();
-          }
-        }
-        firstDirty = cleaner.cleanEndOffset();
+      if (Passes.decide(log, log.logEndOffset())) {
+        Passes.run(log, Passes.BOUNDS);
       }
     }
 
-    RangeDigest digest(Kind kind, long startOffset, long endOffset, int keyBits, int keySlice) {
+    RangeDigest digest(Kind kind, long startOffset, long endOffset) {
       DigestScan scan =
           new DigestScan(
               log,
               log.logStartOffset(),
               new DigestQuery(
-                  kind, startOffset, endOffset, log.logEndOffset(), 1, keyBits, keySlice),
-              true);
+                  kind,
+                  startOffset,
+                  endOffset,
+                  log.logEndOffset(),
+                  1,
+                  kind == Kind.RECORDS ? log.compaction().loaded().mark().compactedBelow() : 0));
       Optional<RangeDigest> result = scan.step();
       while (result.isEmpty()) {
         result = scan.step();
@@ -78,7 +70,7 @@ class DigestScanTest {
     }
 
     RangeDigest digest(Kind kind) {
-      return digest(kind, 0, log.logEndOffset(), 0, 0);
+      return digest(kind, 0, log.logEndOffset());
     }
   }
 
@@ -92,7 +84,7 @@ class DigestScanTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void liveRecordsAreTheSameHoweverTheLogsAreCompacted(long seed) throws Exception {
+  void batchesDifferOnlyWhereCompactionShows(long seed) throws Exception {
     Random random = new Random(seed);
     List<Replica> replicas = List.of(new Replica(true), new Replica(true), new Replica(true));
     int[] sequences = new int[3];
@@ -118,40 +110,34 @@ class DigestScanTest {
       }
       long end = 1 + random.nextLong(replicas.get(0).log.logEndOffset());
       long start = random.nextLong(end);
-      RangeDigest whole = replicas.get(2).digest(Kind.BATCHES, start, end, 0, 0);
+      RangeDigest whole = replicas.get(2).digest(Kind.BATCHES, start, end);
       for (Replica replica : replicas) {
-        assertThat(replica.digest(Kind.LIVE_RECORDS, start, end, 0, 0).sums())
-            .as("step %d", step)
-            .hasSize(1)
-            .isEqualTo(replicas.get(2).digest(Kind.LIVE_RECORDS, start, end, 0, 0).sums());
-        RangeDigest batches = replica.digest(Kind.BATCHES, start, end, 0, 0);
+
+        RangeDigest batches = replica.digest(Kind.BATCHES, start, end);
         assertThat(batches.isCompacted() || batches.sums().equals(whole.sums()))
             .as("step %d", step)
             .isTrue();
         assertThat(batches.isInconsistent()).isFalse();
-        assertThat(replica.digest(Kind.CHECKED_BATCHES, start, start + 1, 0, 0).isInconsistent())
+        assertThat(replica.digest(Kind.CHECKED_BATCHES, start, start + 1).isInconsistent())
             .isFalse();
       }
     }
   }
 
   @Test
-  void aReopenedLogHasNoLiveRecordsForAHorizonThatItsCleanerHasPassed() throws Exception {
+  void aLogHasNoDigestOfRecordsUntilItHasAppliedItsMark() throws Exception {
     Replica replica = new Replica(true);
-    replica.append(Batches.keyed(7, 0, 0, true, 1, "a", "aborted"));
-    replica.append(Batches.marker(7, 0, false, 0, 1));
+    replica.append(plain("a", "1", "a", "2"));
+    replica.log.roll();
+    replica.log.flushAndWait();
+    assertThat(Passes.decide(replica.log, 2)).isTrue();
+    assertThat(replica.digest(Kind.RECORDS).status()).isEqualTo(Status.COMPACTING);
     replica.compact();
-    replica.log.close();
-    replica.log = replica.fixture.open();
-
-    DigestQuery beforeTheMarker = new DigestQuery(Kind.LIVE_RECORDS, 0, 1, 1, 1, 0, 0);
-    assertThat(new DigestScan(replica.log, 0, beforeTheMarker, true).step().orElseThrow().status())
-        .isEqualTo(RangeDigest.Status.UNAVAILABLE);
-    assertThat(replica.digest(Kind.LIVE_RECORDS).status()).isEqualTo(RangeDigest.Status.OK);
+    assertThat(replica.digest(Kind.RECORDS).status()).isEqualTo(Status.OK);
   }
 
   @ParameterizedTest
-  @EnumSource(Kind.class)
+  @EnumSource(names = {"BATCHES", "CHECKED_BATCHES", "RECORDS"})
   void aMissingEntryOfTheAbortedIndexChangesTheDigest(Kind kind) throws Exception {
     Replica replica = new Replica(false);
     replica.append(Batches.keyed(7, 0, 0, true, 1, "a", "aborted"));
@@ -160,12 +146,12 @@ class DigestScanTest {
     replica.fixture.dir().delete(FileNames.of(0, FileNames.TXN_INDEX));
     assertThat(replica.digest(kind).firstDifference(before)).isZero();
     if (kind != Kind.BATCHES) {
-      assertThat(replica.digest(kind, 0, 1, 0, 0).isInconsistent()).isTrue();
+      assertThat(replica.digest(kind, 0, 1).isInconsistent()).isTrue();
     }
   }
 
   @Test
-  void aTransactionWhoseMarkerIsMissingChangesTheLiveRecords() throws Exception {
+  void aTransactionWhoseMarkerIsMissingChangesTheDigest() throws Exception {
     Replica ended = new Replica(true);
     Replica open = new Replica(true);
     for (Replica replica : List.of(ended, open)) {
@@ -173,28 +159,10 @@ class DigestScanTest {
       replica.append(Batches.marker(replica == ended ? 7 : 8, 0, true, 0, 1));
       replica.append(plain("a", "2"));
     }
-    assertThat(open.digest(Kind.LIVE_RECORDS).firstDifference(ended.digest(Kind.LIVE_RECORDS)))
-        .isZero();
-  }
-
-  @Test
-  void moreKeysThanFitAreComparedInSlicesThatAddUp() throws Exception {
-    Replica replica = new Replica(true);
-    for (int batch = 0; batch < 200; batch++) {
-      int first = batch * 4_000;
-      replica.append(
-          plain(
-              IntStream.range(first, first + 4_000)
-                  .mapToObj(Integer::toString)
-                  .toArray(String[]::new)));
-    }
-    assertThat(replica.digest(Kind.LIVE_RECORDS).status()).isEqualTo(Status.TOO_MANY_KEYS);
-    assertThat(replica.digest(Kind.LIVE_RECORDS, 0, 400_000, 2, 3).status()).isEqualTo(Status.OK);
-    long sum =
-        IntStream.range(0, 4)
-            .mapToLong(slice -> replica.digest(Kind.LIVE_RECORDS, 0, 1_000, 2, slice).sums().get(0))
-            .sum();
-    assertThat(replica.digest(Kind.LIVE_RECORDS, 0, 1_000, 0, 0).sums()).containsExactly(sum);
+    ended.compact();
+    assertThat(open.log.compaction().adopt(ended.log.compaction().current().mark())).isTrue();
+    assertThat(open.digest(Kind.RECORDS).status()).isEqualTo(Status.OK);
+    assertThat(open.digest(Kind.RECORDS).firstDifference(ended.digest(Kind.RECORDS))).isZero();
   }
 
   /** Brokers of different releases compare these sums. */
@@ -202,13 +170,13 @@ class DigestScanTest {
   void theSumsAreStable() throws Exception {
     Replica replica = new Replica(false);
     replica.append(plain("a", "1", "b", "2"));
-    assertThat(
-            List.of(replica.digest(Kind.BATCHES).sums(), replica.digest(Kind.LIVE_RECORDS).sums()))
+    replica.compact();
+    assertThat(List.of(replica.digest(Kind.BATCHES).sums(), replica.digest(Kind.RECORDS).sums()))
         .containsExactly(List.of(6018285135231463352L), List.of(5422377996974521342L));
   }
 
   @Test
-  void aRecordsTimestampAndHeadersBelongToItsLiveDigest() throws Exception {
+  void aRecordsTimestampAndHeadersBelongToItsDigest() throws Exception {
     byte[] bytes = {1};
     Set<List<Long>> sums = new HashSet<>();
     List<SimpleRecord> variants =
@@ -221,7 +189,8 @@ class DigestScanTest {
     for (SimpleRecord record : variants) {
       Replica replica = new Replica(true);
       replica.append(MemoryRecords.withRecords(Compression.NONE, record).buffer());
-      sums.add(replica.digest(Kind.LIVE_RECORDS).sums());
+      replica.compact();
+      sums.add(replica.digest(Kind.RECORDS).sums());
     }
     assertThat(sums).hasSameSizeAs(variants);
   }

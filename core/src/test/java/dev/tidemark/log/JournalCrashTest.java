@@ -3,6 +3,7 @@ package dev.tidemark.log;
 import static dev.tidemark.log.JournalFixture.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.log.manifest.ReplicaManifest;
 import dev.tidemark.virtual.DiskFaults;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -137,7 +138,7 @@ class JournalCrashTest {
 
     private void verify(int partition) throws Exception {
       String context = "%s at change %d, partition %d".formatted(fault, change, partition);
-      assertThat(node.expectedEnd(partition)).as(context).isNotEqualTo(ExpectedEndMarker.UNKNOWN);
+      assertThat(node.expectedEnd(partition)).as(context).isNotEqualTo(ReplicaManifest.UNKNOWN_END);
       PartitionLog log = node.open(partition);
       assertThat(log.logEndOffset())
           .as(context)

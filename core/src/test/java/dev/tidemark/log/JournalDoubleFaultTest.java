@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
+import dev.tidemark.log.manifest.ManifestFile;
+import dev.tidemark.log.manifest.ReplicaManifest;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.logdir.StoredCheckpoints;
 import dev.tidemark.virtual.DiskFaults;
@@ -86,7 +88,7 @@ class JournalDoubleFaultTest {
     node.start();
 
     assertThat(values(node.open(0))).endsWith("journaled");
-    assertThat(node.expectedEnd(0)).isEqualTo(ExpectedEndMarker.UNKNOWN);
+    assertThat(node.expectedEnd(0)).isEqualTo(ReplicaManifest.UNKNOWN_END);
   }
 
   @Test
@@ -111,7 +113,7 @@ class JournalDoubleFaultTest {
     node.logDir.journal().restore(id(0));
 
     assertThat(values(node.open(0, node.logDir.reopenOptions(id(0))))).endsWith("journaled");
-    assertThat(node.expectedEnd(0)).isEqualTo(ExpectedEndMarker.UNKNOWN);
+    assertThat(node.expectedEnd(0)).isEqualTo(ReplicaManifest.UNKNOWN_END);
   }
 
   @Test
@@ -210,7 +212,7 @@ class JournalDoubleFaultTest {
     }
     node.start();
 
-    assertThat(node.expectedEnd(0)).isEqualTo(ExpectedEndMarker.UNKNOWN);
+    assertThat(node.expectedEnd(0)).isEqualTo(ReplicaManifest.UNKNOWN_END);
   }
 
   @Test
@@ -259,7 +261,7 @@ class JournalDoubleFaultTest {
     node.otherLogDirs.add(second);
     node.start();
 
-    assertThat(ExpectedEndMarker.read(to)).isEqualTo(ExpectedEndMarker.UNKNOWN);
+    assertThat(ManifestFile.read(to).expectedEndOffset()).isEqualTo(ReplicaManifest.UNKNOWN_END);
   }
 
   /** Two logs with three records each, of which the replay could write only to the second. */

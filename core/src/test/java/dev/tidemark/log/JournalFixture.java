@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.tidemark.env.Background;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Reply;
+import dev.tidemark.log.manifest.ManifestFile;
 import dev.tidemark.logdir.LogDirIdentity;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.virtual.FakeShard;
@@ -41,7 +42,7 @@ final class JournalFixture implements Journal.Port {
     this.journalBytes = journalBytes;
     data().create();
     disk.root().sync();
-    new LogDirIdentity("cluster", 1, DIRECTORY_ID, LogDirIdentity.BASE_FORMAT).write(data());
+    new LogDirIdentity("cluster", 1, DIRECTORY_ID, LogDirIdentity.FORMAT, false).write(data());
     start();
   }
 
@@ -144,13 +145,13 @@ final class JournalFixture implements Journal.Port {
     return values;
   }
 
-  int formatVersion() throws IOException {
-    return LogDirIdentity.read(data()).orElseThrow().formatVersion();
+  boolean hasJournal() throws IOException {
+    return LogDirIdentity.read(data()).orElseThrow().hasJournal();
   }
 
   long expectedEnd(int partition) {
     try {
-      return ExpectedEndMarker.read(data().directory(id(partition).dirName()));
+      return ManifestFile.read(data().directory(id(partition).dirName())).expectedEndOffset();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
+import dev.tidemark.log.manifest.ReplicaManifest;
 import dev.tidemark.logdir.LogDirIdentity;
 import dev.tidemark.virtual.DiskFaults;
 import java.io.IOException;
@@ -59,10 +60,10 @@ class JournalTest {
   void theFormatIsRaisedOnlyWhileThereIsAJournal() throws Exception {
     JournalFixture node = new JournalFixture(LARGE);
     node.openAndWarm(0);
-    assertThat(node.formatVersion()).isEqualTo(2);
+    assertThat(node.hasJournal()).isTrue();
 
     node.restartAfterPowerLoss(1);
-    assertThat(node.formatVersion()).isEqualTo(1);
+    assertThat(node.hasJournal()).isFalse();
     assertThat(JournalReplay.filesIn(node.data())).isEmpty();
   }
 
@@ -213,11 +214,12 @@ class JournalTest {
       case "header" -> node.disk.rot(node.data().path() + "/" + FILE, 3);
       case "shortened" -> truncate(node.data(), FILE, 3 * 4096 + 10);
       case "deleted" -> node.data().delete(FILE);
-      default -> new LogDirIdentity("cluster", 1, node.logDir.directoryId(), 1).write(node.data());
+      default ->
+          new LogDirIdentity("cluster", 1, node.logDir.directoryId(), 1, false).write(node.data());
     }
     node.start();
 
-    assertThat(node.expectedEnd(0)).isEqualTo(ExpectedEndMarker.UNKNOWN);
+    assertThat(node.expectedEnd(0)).isEqualTo(ReplicaManifest.UNKNOWN_END);
   }
 
   @Test

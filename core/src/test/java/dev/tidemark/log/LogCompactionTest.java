@@ -68,19 +68,11 @@ class LogCompactionTest {
   private boolean compact(long highWatermark, CleanerBounds bounds) throws Exception {
     log.roll();
     log.flushAndWait();
-    DirtySection section = log.compaction().dirtySection(firstDirty, highWatermark);
-    if (section == null) {
+    if (!Passes.decide(log, highWatermark)) {
       return false;
     }
-    Cleaner cleaner = log.compaction().clean(section, bounds);
-    for (Cleaner.Progress now = cleaner.step(1 << 20);
-        now != Cleaner.Progress.DONE;
-        now = cleaner.step(1 << 20)) {
-      if (now == Cleaner.Progress.SEGMENT_READY) {
-        assertThat(log.compaction().replaceSegments(cleaner.takeReady())).isTrue();
-      }
-    }
-    firstDirty = cleaner.cleanEndOffset();
+    Passes.run(log, bounds);
+    firstDirty = log.compaction().cleanEndOffset();
     return true;
   }
 
@@ -221,10 +213,10 @@ class LogCompactionTest {
     append("b", "2");
     log.roll();
     log.flushAndWait();
-    assertThat(log.compaction().dirtySection(-1, 0)).isNull();
-    assertThat(log.compaction().dirtySection(-1, 1)).isNull(); // within a segment
-    assertThat(log.compaction().dirtySection(-1, 2).endOffsetExclusive()).isEqualTo(2);
-    assertThat(log.compaction().dirtySection(-1, 3).endOffsetExclusive()).isEqualTo(3);
+    assertThat(log.compaction().dirtySection(0)).isNull();
+    assertThat(log.compaction().dirtySection(1)).isNull(); // within a segment
+    assertThat(log.compaction().dirtySection(2).endOffsetExclusive()).isEqualTo(2);
+    assertThat(log.compaction().dirtySection(3).endOffsetExclusive()).isEqualTo(3);
     compact(3);
     assertThat(records()).containsExactly("1 b=1", "2 a=2", "3 b=2");
     compact(4);
@@ -303,7 +295,7 @@ class LogCompactionTest {
     append("a", "2");
     append("a", "3");
     log.advanceLogStartOffset(2, 3);
-    assertThat(log.compaction().dirtySection(0, 3)).isNull();
+    assertThat(log.compaction().dirtySection(3)).isNull();
     append("a", "4", "b", "1");
     assertThat(compact()).isTrue();
     assertThat(records()).contains("3 a=4", "4 b=1").doesNotContain("2 a=3");
@@ -344,20 +336,8 @@ class LogCompactionTest {
     log.flushAndWait();
     CleanerBounds tight = new CleanerBounds(24 * 20, 0.9, 256);
     int passes = 0;
-    DirtySection section = log.compaction().dirtySection(firstDirty, log.logEndOffset());
-    while (section != null && firstDirty < 200) {
-      Cleaner cleaner = log.compaction().clean(section, tight);
-      for (Cleaner.Progress now = cleaner.step(100);
-          now != Cleaner.Progress.DONE;
-          now = cleaner.step(100)) {
-        if (now == Cleaner.Progress.SEGMENT_READY) {
-          assertThat(log.compaction().replaceSegments(cleaner.takeReady())).isTrue();
-        }
-      }
-      assertThat(cleaner.cleanEndOffset()).isGreaterThan(firstDirty);
-      firstDirty = cleaner.cleanEndOffset();
-      passes++;
-      section = log.compaction().dirtySection(firstDirty, log.logEndOffset());
+    while (compact(log.logEndOffset(), tight)) {
+      assertThat(++passes).isLessThan(100);
     }
     assertThat(passes).isGreaterThan(5);
     assertThat(records()).hasSize(50).contains("199 k49=v199", "150 k0=v150");
@@ -404,36 +384,22 @@ class LogCompactionTest {
     assertThat(records()).containsExactly("2 b=1", "3 c=1", "4 d=1", "5 marker", "7 marker");
   }
 
-  @Test
-  void recordsAppendedAfterATruncationAreDirty() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void recordsThatReplaceCompactedOnesAreDirty(boolean isKilled) throws Exception {
     append("a", "1", "b", "1");
     append("c", "1");
     append("e", "1");
     compact();
-    log.compaction().markCompacted(firstDirty);
-    assertThat(log.compaction().cleanEndOffset()).isEqualTo(4);
+    log.manifest().commit();
     log.truncateTo(2);
-    assertThat(log.compaction().cleanEndOffset()).isEqualTo(2);
-    append("d", "1", "d", "2", "a", null);
-    log.compaction().markCompacted(log.compaction().cleanEndOffset());
-    assertThat(log.compaction().cleanEndOffset()).isEqualTo(2);
-    firstDirty = log.compaction().cleanEndOffset();
+    log.append(
+        Batches.keyed(-1, 0, 0, false, 0, "d", "1", "d", "2", "a", null), 2, AppendOrigin.CLIENT);
+    if (isKilled) {
+      log = fixture.openAfterKill(0);
+    }
     compact();
     assertThat(records()).containsExactly("1 b=1", "3 d=2", "4 a=null");
-    log.compaction().markCompacted(firstDirty);
-    assertThat(log.compaction().cleanEndOffset()).isEqualTo(5);
-  }
-
-  @Test
-  void theCleanEndOffsetIsCappedForALogThatHasBecomeShorter() throws Exception {
-    append("a", "1");
-    log.roll();
-    log.flushAndWait();
-    log.close();
-    log = fixture.open();
-    append("a", "2");
-    log.compaction().markCompacted(2);
-    assertThat(log.compaction().cleanEndOffset()).isEqualTo(1);
   }
 
   @Test
@@ -443,13 +409,13 @@ class LogCompactionTest {
     append("a", "1");
     log.roll();
     log.flushAndWait();
-    assertThat(log.compaction().dirtySection(-1, 1)).isNull();
+    assertThat(log.compaction().dirtySection(1)).isNull();
     fixture.clock.advanceMs(1000);
-    assertThat(log.compaction().dirtySection(-1, 1)).isNotNull();
-    assertThat(log.compaction().dirtySection(-1, 1).overdue()).isFalse();
-    assertThat(log.compaction().dirtySection(-1, 1).cleanableRatio()).isEqualTo(1.0);
+    assertThat(log.compaction().dirtySection(1)).isNotNull();
+    assertThat(log.compaction().dirtySection(1).overdue()).isFalse();
+    assertThat(log.compaction().dirtySection(1).cleanableRatio()).isEqualTo(1.0);
     fixture.clock.advanceMs(4001);
-    assertThat(log.compaction().dirtySection(-1, 1).overdue()).isTrue();
+    assertThat(log.compaction().dirtySection(1).overdue()).isTrue();
   }
 
   @Test
@@ -459,15 +425,14 @@ class LogCompactionTest {
     append("b", "1");
     log.roll();
     log.flushAndWait();
-    DirtySection section = log.compaction().dirtySection(-1, 2);
-    Cleaner cleaner = log.compaction().clean(section, BOUNDS);
+    Cleaner cleaner = Passes.start(log);
     log.advanceLogStartOffset(1, 2);
     Cleaner.Progress now = cleaner.step(1 << 20);
     while (now == Cleaner.Progress.MORE) {
       now = cleaner.step(1 << 20);
     }
     assertThat(log.deleteOldSegments(2)).isEqualTo(1);
-    assertThat(log.compaction().replaceSegments(cleaner.takeReady())).isFalse();
+    assertThat(Passes.swapIn(log, cleaner)).isFalse();
     cleaner.abandon();
     assertThat(fixture.dir().list()).noneMatch(name -> name.endsWith(".cleaned"));
     assertThat(records()).containsExactly("1 b=1");
@@ -482,7 +447,7 @@ class LogCompactionTest {
     for (int position = 0; position < 140; position++) {
       boolean leaderEpoch = position % 70 >= 12 && position % 70 < 16; // no CRC covers it
       fixture.disk.rot(LogFixture.ID.dirName() + "/00000000000000000000.log", position);
-      Cleaner cleaner = log.compaction().clean(log.compaction().dirtySection(-1, 2), BOUNDS);
+      Cleaner cleaner = Passes.start(log);
       if (!leaderEpoch) {
         assertThatThrownBy(() -> cleaner.step(1 << 20))
             .as("byte %s", position)
@@ -537,15 +502,15 @@ class LogCompactionTest {
     append("b", "1");
     log.roll();
     log.flushAndWait();
-    Cleaner cleaner = log.compaction().clean(log.compaction().dirtySection(-1, 2), BOUNDS);
+    Cleaner cleaner = Passes.start(log);
     while (cleaner.step(1 << 20) == Cleaner.Progress.MORE) {
-      assertThat(log.compaction().hasSourcesOf(cleaner)).isTrue();
+      assertThat(log.compaction().passes().hasSourcesOf(cleaner)).isTrue();
     }
     log.truncateTo(1);
     append("b", "2");
     log.roll();
     log.flushAndWait();
-    assertThat(log.compaction().replaceSegments(cleaner.takeReady())).isFalse();
+    assertThat(Passes.swapIn(log, cleaner)).isFalse();
     assertThat(records()).containsExactly("0 a=1", "1 b=2");
   }
 

@@ -58,16 +58,8 @@ final class LogFixture {
   void compact(PartitionLog log) throws IOException {
     log.roll();
     log.flushAndWait();
-    DirtySection section = log.compaction().dirtySection(-1, log.logEndOffset());
-    Cleaner cleaner = log.compaction().clean(section, new CleanerBounds(1 << 16, 0.9, 1 << 12));
-    for (Cleaner.Progress now = cleaner.step(1 << 20);
-        now != Cleaner.Progress.DONE;
-        now = cleaner.step(1 << 20)) {
-      if (now == Cleaner.Progress.SEGMENT_READY) {
-        assertThat(log.compaction().replaceSegments(cleaner.takeReady())).isTrue();
-      }
-    }
-    log.compaction().markCompacted(cleaner.cleanEndOffset());
+    assertThat(Passes.decide(log, log.logEndOffset())).isTrue();
+    Passes.run(log, Passes.BOUNDS);
   }
 
   /** The base offsets of all readable batches. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.tidemark.log.manifest.ManifestFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -309,7 +310,9 @@ class LogTruncationTest {
       files.disk.faults().failAt(-1);
       files.disk.processKill();
       files.open(new LogOpenOptions(false, 0, 0).withMarking(true));
-      assertThat(ExpectedEndMarker.read(files.dir())).as("after %d changes", changes).isZero();
+      assertThat(ManifestFile.read(files.dir()).expectedEndOffset())
+          .as("after %d changes", changes)
+          .isZero();
     }
   }
 

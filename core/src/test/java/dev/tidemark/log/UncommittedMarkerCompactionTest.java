@@ -34,7 +34,7 @@ class UncommittedMarkerCompactionTest {
               LogFixture.ID, fixture.dir(), fixture.settings, summary, false, fixture.clock);
     }
 
-    assertThat(log.compaction().dirtySection(-1, MARKER_OFFSET)).isNull();
-    assertThat(log.compaction().dirtySection(-1, MARKER_OFFSET + 1)).isNotNull();
+    assertThat(log.compaction().dirtySection(MARKER_OFFSET)).isNull();
+    assertThat(log.compaction().dirtySection(MARKER_OFFSET + 1)).isNotNull();
   }
 }

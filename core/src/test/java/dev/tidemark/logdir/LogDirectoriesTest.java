@@ -83,7 +83,7 @@ class LogDirectoriesTest {
     format(CLUSTER, 1, "a");
     format("c2", 1, "b");
     write("kafka", "meta.properties", "version=1\ncluster.id=x\nnode.id=1\n");
-    write("newer", "meta.properties", "version=1\ntidemark.format.version=3\n");
+    write("newer", "meta.properties", "version=1\ntidemark.format.version=4\n");
     write("damaged", "meta.properties", "version=1\ntidemark.format.version=1\nnode.id=1\n");
     write("other", "photo.jpg", "cheese");
     write("empty", "meta.properties", "");
@@ -147,14 +147,14 @@ class LogDirectoriesTest {
     format(CLUSTER, 3, "a");
     LogDirIdentity identity = LogDirectories.load(logDirs("a"), 3).get(0);
     Directory folder = logDirs("a").get(0);
-    new LogDirIdentity("edited", 3, identity.directoryId(), 1).write(folder);
+    new LogDirIdentity("edited", 3, identity.directoryId(), 1, false).write(folder);
     long changes = disk.faults().changes();
     assertRejected(
         "set cluster.id=c1 again", () -> LogDirectories.requireMetadataLog(logDirs("a"), false));
     assertRejected("set cluster.id=c1 again", () -> format("edited", 3, "a"));
     assertThat(disk.faults().changes()).isEqualTo(changes);
 
-    new LogDirIdentity(CLUSTER, 4, identity.directoryId(), 1).write(folder);
+    new LogDirIdentity(CLUSTER, 4, identity.directoryId(), 1, false).write(folder);
     assertRejected(
         "set node.id=3 again", () -> LogDirectories.requireMetadataLog(logDirs("a"), false));
     identity.write(folder);
@@ -167,7 +167,7 @@ class LogDirectoriesTest {
     Directory folder = logDirs("a").get(0);
     folder.directory(SingleVoterLog.LOG_ID.dirName()).delete(MetadataOwner.FILE);
     LogDirectories.requireMetadataLog(logDirs("a"), false);
-    new LogDirIdentity("edited", 3, identity.directoryId(), 1).write(folder);
+    new LogDirIdentity("edited", 3, identity.directoryId(), 1, false).write(folder);
     assertRejected(
         "set cluster.id=c1 again", () -> LogDirectories.requireMetadataLog(logDirs("a"), false));
   }

@@ -12,7 +12,6 @@ import dev.tidemark.virtual.VirtualDisk;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +21,8 @@ class ShardCheckpointTest {
   private static final LogId ID = id(0);
   private static final ShardPlacement TWO = new ShardPlacement(2);
 
-  /** Per checkpoint read: an existence check and a read for each of the two files. */
-  private static final int ACCESSES_PER_READ = 4;
+  /** Per checkpoint read: an existence check and a read. */
+  private static final int ACCESSES_PER_READ = 2;
 
   private final VirtualDisk disk = new VirtualDisk(1);
   private final FakeShard shard = new FakeShard();
@@ -72,10 +71,8 @@ class ShardCheckpointTest {
   @Test
   void theCheckpointNeverExceedsTheEndOfATruncatedLog() throws IOException {
     checkpoint.writeAll(List.of(entry(ID, 90)), this::ok);
-    checkpoint.writeCleaned(Map.of(ID, 70L), this::ok);
     checkpoint.lower(ID, 50, this::ok);
     assertThat(written().all()).containsExactly(entry(ID, 50));
-    assertThat(CleanerCheckpoint.read(folder)).containsEntry(ID, 50L);
   }
 
   @Test
@@ -101,9 +98,7 @@ class ShardCheckpointTest {
   void anEntryCollectedBeforeATruncationIsLoweredWhenItIsWritten() throws IOException {
     checkpoint.lower(ID, 50, this::ok);
     checkpoint.writeAll(List.of(entry(ID, 90)), this::ok);
-    checkpoint.writeCleaned(Map.of(ID, 70L), this::ok);
     assertThat(written().all()).containsExactly(entry(ID, 50));
-    assertThat(CleanerCheckpoint.read(folder)).containsEntry(ID, 50L);
 
     checkpoint.lower(ID, 40, this::ok);
     checkpoint.writeChanges(List.of(), List.of(entry(ID, 95)), this::ok);
@@ -145,10 +140,7 @@ class ShardCheckpointTest {
     ownerOf(id(0)).writeAll(List.of(entry(id(0), 1), entry(id(2), 1)), this::ok);
     ownerOf(id(1)).writeAll(List.of(entry(id(1), 2)), this::ok);
     ownerOf(id(0)).writeAll(List.of(entry(id(0), 3)), this::ok);
-    ownerOf(id(0)).writeCleaned(Map.of(id(0), 3L), this::ok);
-    ownerOf(id(1)).writeCleaned(Map.of(id(1), 2L), this::ok);
     assertThat(written().all()).containsExactlyInAnyOrder(entry(id(0), 3), entry(id(1), 2));
-    assertThat(CleanerCheckpoint.read(folder)).isEqualTo(Map.of(id(0), 3L, id(1), 2L));
   }
 
   @Test

@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.log.Batches;
-import dev.tidemark.log.CorruptLogException;
-import dev.tidemark.log.LogId;
-import dev.tidemark.logdir.CleanerCheckpoint;
 import dev.tidemark.node.SimBroker;
 import dev.tidemark.node.SimClient;
 import dev.tidemark.virtual.VirtualClock;
@@ -17,7 +14,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -253,25 +249,6 @@ class LogCleanerTest {
   }
 
   @Test
-  void theCleanerCheckpointIsUsedByTopicIdAndOnlyIfItIsIntact() throws Exception {
-    Map<LogId, Long> offsets =
-        Map.of(new LogId("a", 1, new Uuid(1, 2)), 5L, new LogId("a", 0, new Uuid(1, 2)), 70L);
-    CleanerCheckpoint.write(logDir(), offsets);
-    assertThat(CleanerCheckpoint.read(logDir())).isEqualTo(offsets);
-    int bytes = (int) logDir().size(CleanerCheckpoint.FILE);
-    for (int at = 0; at < bytes; at++) {
-      disk.rot("data/" + CleanerCheckpoint.FILE, at);
-      assertThatThrownBy(() -> CleanerCheckpoint.read(logDir()))
-          .isInstanceOf(CorruptLogException.class);
-      disk.rot("data/" + CleanerCheckpoint.FILE, at); // flips the bits back
-    }
-    logDir().writeAtomically(CleanerCheckpoint.FILE, new byte[0]);
-    assertThatThrownBy(() -> CleanerCheckpoint.read(logDir()))
-        .isInstanceOf(CorruptLogException.class);
-    assertThat(logDir().exists("cleaner-offset-checkpoint")).isTrue();
-  }
-
-  @Test
   void aCompactedTopicIsDeletedWithAllItsFiles() throws Exception {
     client().create("compacted", COMPACT);
     write("compacted", 30);
@@ -310,44 +287,11 @@ class LogCleanerTest {
   }
 
   @Test
-  void aStaleCleanerOffsetDoesNotCoverTheRecordsOfALogThatGrewAndWasReopened() throws Exception {
-    assertThat(client().alterBrokers("log.cleaner.backoff.ms", "3600000")).isEqualTo(Errors.NONE);
-    client().create("compacted", COMPACT);
-    write("compacted", 1);
-    String metadata =
-        new String(
-            logDir().directory("compacted-0").readAll("partition.metadata"),
-            StandardCharsets.UTF_8);
-    Uuid topicId = Uuid.fromString(metadata.substring(metadata.lastIndexOf(' ')).strip());
-    // The entry of a replica that was lost and is about to be replicated again.
-    CleanerCheckpoint.write(logDir(), Map.of(new LogId("compacted", 0, topicId), 450L));
-    broker = broker.killedAndStarted();
-    write("compacted", 49);
-    long full = size("compacted");
-    disk.faults().failUnder("/data/compacted-0");
-    assertThat(client().produce("compacted", 1)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
-    disk.faults().failUnder(null);
-    broker.advanceMs(SOON_MS);
-
-    assertThat(client().alterBrokers("log.cleaner.backoff.ms", "1000")).isEqualTo(Errors.NONE);
-    broker.advanceMs(SOON_MS);
-
-    assertThat(size("compacted")).isLessThan(full / 5);
-  }
-
-  @Test
-  void aStaleCleanerOffsetIsCorrectedWhileTheCleanerIsDisabled() throws Exception {
+  void aDisabledCleanerCompactsNothing() throws Exception {
     VirtualDisk other = new VirtualDisk(2);
     broker = SimBroker.formatted(other, clock, Map.of("log.cleaner.enable", "false"));
     client().create("compacted", COMPACT);
-    write("compacted", 1);
-    LogId id = broker.leader("compacted").log().id();
-    CleanerCheckpoint.write(other.root().directory("data"), Map.of(id, 450L));
 
-    broker = broker.killedAndStarted();
-    broker.advanceMs(SOON_MS);
-
-    assertThat(CleanerCheckpoint.read(other.root().directory("data"))).isEqualTo(Map.of(id, 10L));
     write("compacted", 50);
     long full = size("compacted");
     broker.advanceMs(5 * SOON_MS);

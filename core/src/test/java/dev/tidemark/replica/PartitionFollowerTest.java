@@ -503,6 +503,7 @@ class PartitionFollowerTest {
               false,
               false,
               new AnnouncedRange(announced, 2),
+              null,
               null));
       assertThat(cluster.end(2)).isEqualTo(epoch == 5 ? 2 : 1);
     }

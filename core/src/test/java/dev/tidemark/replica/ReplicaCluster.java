@@ -226,7 +226,8 @@ final class ReplicaCluster {
         false,
         false,
         response.range(),
-        null);
+        null,
+        response.compaction());
   }
 
   /** Delivers a response to its follower. */

@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.tidemark.env.Directory;
+import dev.tidemark.log.manifest.LogEdit;
+import dev.tidemark.log.manifest.LogEditor;
+import dev.tidemark.log.manifest.ManifestFile;
 import dev.tidemark.race.Interleavings;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;
@@ -114,26 +117,20 @@ class LogFilesLincheckTest {
 
   @Test
   @Tag("nightly")
-  void aCanceledPurgeWritesNoMarkAfterwards() {
+  void concurrentCommitsOfAManifestLoseNoEdit() {
     explore(
         () -> {
-          Directory folder = new VirtualDisk(1).root();
-          Purge purge = new Purge(PurgeMark.NONE, 10);
-          purge.onRemoved(3);
-          AtomicBoolean hadMark = new AtomicBoolean();
+          Directory partition = new VirtualDisk(1).root();
+          LogEditor editor = new LogEditor(partition, () -> new LogEdit.Open(0, false));
+          editor.startEmpty();
           inParallel(
+              () -> editor.expectEnd(7),
               () -> {
-                try {
-                  purge.persist(folder, 0);
-                } catch (IOException e) {
-                  assertFalse(folder.exists(PurgeMark.FILE));
-                }
-              },
-              () -> {
-                purge.cancel();
-                hadMark.set(folder.exists(PurgeMark.FILE));
+                editor.apply(new LogEdit.SetStart(3));
+                editor.commit();
               });
-          assertEquals(hadMark.get(), folder.exists(PurgeMark.FILE));
+          assertEquals(7, ManifestFile.read(partition).expectedEndOffset());
+          assertEquals(3, ManifestFile.read(partition).logStartOffset());
         });
   }
 }

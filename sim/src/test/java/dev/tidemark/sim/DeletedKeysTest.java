@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.log.LogRead;
 import dev.tidemark.log.PartitionLog;
-import dev.tidemark.log.PurgeMark;
+import dev.tidemark.log.manifest.ManifestFile;
 import dev.tidemark.logdir.LogDirCheckpoint;
 import dev.tidemark.replica.FetchHold;
 import dev.tidemark.replica.PartitionFollower;
@@ -239,7 +239,8 @@ class DeletedKeysTest {
     cluster.runForMs(15_000);
     assertThat(cluster.isr("t")).hasSize(3);
 
-    assertThat(PurgeMark.read(log(3).dir(), 0)).isEqualTo(PurgeMark.read(log(1).dir(), 0));
+    assertThat(ManifestFile.read(log(3).dir()).purged())
+        .isEqualTo(ManifestFile.read(log(1).dir()).purged());
   }
 
   private void pauseCleaner(int broker) {

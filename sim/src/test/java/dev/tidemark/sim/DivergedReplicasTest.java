@@ -8,7 +8,8 @@ import dev.tidemark.compare.ReplicaDifference;
 import dev.tidemark.compare.ReplicaDifference.State;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Probe;
-import dev.tidemark.log.PurgeMark;
+import dev.tidemark.log.manifest.LogEdit;
+import dev.tidemark.log.manifest.PurgeMark;
 import dev.tidemark.protocol.batch.StoredRecords;
 import dev.tidemark.replica.LostTail;
 import dev.tidemark.replica.LostTails;
@@ -584,8 +585,8 @@ class DivergedReplicasTest {
     write("secret", null);
     compactTwice();
     for (int broker : List.of(1, 2)) {
+      cluster.role(broker, TOPIC).log().manifest().apply(new LogEdit.AdoptPurge(PurgeMark.NONE));
       stop(broker);
-      partitionDir(broker).delete(PurgeMark.FILE);
       cluster.broker(broker).start();
       cluster.await(() -> cluster.isr(TOPIC).contains(broker));
     }

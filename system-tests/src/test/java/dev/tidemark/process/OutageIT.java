@@ -102,7 +102,7 @@ class OutageIT {
         changeBootId(node);
         assertThat(node.dataDir().resolve("meta.properties"))
             .content()
-            .contains("format.version=2");
+            .contains("tidemark.journal=true");
         try (FileChannel segment = FileChannel.open(segmentOf(node), StandardOpenOption.WRITE)) {
           segment.truncate(syncedBytes);
         }
@@ -119,7 +119,7 @@ class OutageIT {
         assertThat(MemoryRecords.readableRecords(log).records()).hasSize(records);
         assertThat(node.dataDir().resolve("meta.properties"))
             .content()
-            .contains("format.version=1");
+            .doesNotContain("tidemark.journal");
         assertThat(journalOf(node)).doesNotExist();
       }
       assertThat(cluster.logs()).doesNotContain("was copied or changed", "may have lost records");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.cli.CommandUnderTest;
-import dev.tidemark.log.PurgeMark;
+import dev.tidemark.log.manifest.ManifestFile;
 import dev.tidemark.server.fs.FileDirectory;
 import dev.tidemark.testing.Await;
 import dev.tidemark.testing.Ran;
@@ -183,8 +183,7 @@ record ThirdReleaseState(String bootstrap, String source) {
   }
 
   private static long purgedOffset(Path logDir) throws IOException {
-    return PurgeMark.read(new FileDirectory(logDir.resolve(PURGED + "-0")), Long.MAX_VALUE)
-        .endOffset();
+    return ManifestFile.read(new FileDirectory(logDir.resolve(PURGED + "-0"))).purged().endOffset();
   }
 
   /** Takes jobs up to {@code last}, and returns them with their delivery counts. */

@@ -64,6 +64,18 @@ public enum PrivateField {
       "FetchResponse.responses.partitions",
       "int64",
       "The end offset of the returned records, if it is below the log end offset."),
+  COMPACTION_MARK(
+      10_130,
+      Release.FOURTH,
+      "FetchRequest.topics.partitions",
+      "four int64 and an int32; see `CompactionMark`",
+      "The follower's compaction mark, if it has one."),
+  COMPACTION_NOTICE(
+      10_130,
+      Release.FOURTH,
+      "FetchResponse.responses.partitions",
+      "a mark and four int64, see `CompactionState`; int8 flag",
+      "The leader's compaction mark and progress, and whether the follower's mark is void."),
   READ_POINT(
       10_061,
       Release.SECOND,

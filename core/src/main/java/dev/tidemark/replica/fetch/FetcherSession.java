@@ -111,6 +111,7 @@ final class FetcherSession {
             .setHighWatermark(position.highWatermark())
             .setPartitionMaxBytes(partitionMaxBytes);
     ReplicaFetchFields.addVerifiedOffset(partition, position.verifiedOffset());
+    ReplicaFetchFields.addMark(partition, position.mark());
     return partition;
   }
 

@@ -47,7 +47,8 @@ final class FollowerFetchState {
     return sent.fetchOffset() != current.fetchOffset()
         || sent.lastFetchedEpoch() != current.lastFetchedEpoch()
         || sent.leaderEpoch() != current.leaderEpoch()
-        || sent.logStartOffset() != current.logStartOffset();
+        || sent.logStartOffset() != current.logStartOffset()
+        || !sent.mark().equals(current.mark());
   }
 
   void onResponse(Errors error) {

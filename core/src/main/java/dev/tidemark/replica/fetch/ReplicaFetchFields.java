@@ -1,9 +1,12 @@
 package dev.tidemark.replica.fetch;
 
 import dev.tidemark.log.EpochStart;
-import dev.tidemark.log.PurgeMark;
+import dev.tidemark.log.manifest.CompactionMark;
+import dev.tidemark.log.manifest.CompactionState;
+import dev.tidemark.log.manifest.PurgeMark;
 import dev.tidemark.protocol.field.PrivateField;
 import dev.tidemark.replica.AnnouncedRange;
+import dev.tidemark.replica.CompactionNotice;
 import dev.tidemark.replica.FollowerFetch;
 import dev.tidemark.replica.PurgeNotice;
 import dev.tidemark.replica.ReplicaFetchResponse;
@@ -34,6 +37,33 @@ final class ReplicaFetchFields {
     return field == null ? FollowerFetch.NOT_COMPARABLE : field.getLong();
   }
 
+  static void addMark(FetchPartition partition, CompactionMark mark) {
+    if (mark.horizon() > 0) {
+      PrivateField.COMPACTION_MARK.put(
+          partition, mark.writeTo(ByteBuffer.allocate(CompactionMark.BYTES)).array());
+    }
+  }
+
+  static CompactionMark markIn(FetchPartition partition) {
+    ByteBuffer field = PrivateField.COMPACTION_MARK.bufferIn(partition, CompactionMark.BYTES);
+    try {
+      return field == null ? CompactionMark.NONE : CompactionMark.read(field);
+    } catch (IllegalArgumentException e) {
+      return CompactionMark.NONE;
+    }
+  }
+
+  static @Nullable CompactionNotice compactionNoticeIn(PartitionData data) {
+    ByteBuffer field = PrivateField.COMPACTION_NOTICE.bufferIn(data, CompactionState.BYTES + 1);
+    try {
+      return field == null
+          ? null
+          : new CompactionNotice(CompactionState.read(field), field.get() != 0);
+    } catch (IllegalArgumentException e) {
+      return null;
+    }
+  }
+
   static void addTo(PartitionData data, ReplicaFetchResponse response) {
     AnnouncedRange range = response.range();
     if (!range.epochs().isEmpty()) {
@@ -49,6 +79,13 @@ final class ReplicaFetchFields {
               .putLong(purged.mark().stamp())
               .put((byte) (purged.isCounted() ? 1 : 0));
       PrivateField.PURGE_NOTICE.put(data, field.array());
+    }
+    CompactionNotice compaction = response.compaction();
+    if (compaction != null) {
+      ByteBuffer field =
+          compaction.leader().writeTo(ByteBuffer.allocate(CompactionState.BYTES + 1));
+      PrivateField.COMPACTION_NOTICE.put(
+          data, field.put((byte) (compaction.isMarkLost() ? 1 : 0)).array());
     }
     if (range.endOffset() < response.logEndOffset()) {
       PrivateField.RECORDS_END.putLong(data, range.endOffset());

@@ -242,7 +242,8 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
         requested.highWatermark(),
         requested.partitionMaxBytes(),
         true,
-        ReplicaFetchFields.verifiedOffsetIn(requested));
+        ReplicaFetchFields.verifiedOffsetIn(requested),
+        ReplicaFetchFields.markIn(requested));
   }
 
   private void forget(PartitionKey key) {

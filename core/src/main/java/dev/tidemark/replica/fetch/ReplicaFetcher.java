@@ -348,7 +348,8 @@ public final class ReplicaFetcher {
             PrivateField.EPOCH_VERIFIED.isIn(data),
             PrivateField.FINAL_END.isIn(data),
             ReplicaFetchFields.rangeIn(data),
-            ReplicaFetchFields.purgeNoticeIn(data));
+            ReplicaFetchFields.purgeNoticeIn(data),
+            ReplicaFetchFields.compactionNoticeIn(data));
     try {
       return follower.onFetchResponse(sentPosition, leaderResponse);
     } catch (IOException e) {

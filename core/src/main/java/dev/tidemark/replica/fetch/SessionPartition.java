@@ -2,9 +2,11 @@ package dev.tidemark.replica.fetch;
 
 import dev.tidemark.log.EpochEnd;
 import dev.tidemark.log.Prefetch;
+import dev.tidemark.log.manifest.CompactionMark;
 import dev.tidemark.protocol.FileRecords;
 import dev.tidemark.protocol.field.PrivateField;
 import dev.tidemark.protocol.request.ReceivedRequest;
+import dev.tidemark.replica.CompactionNotice;
 import dev.tidemark.replica.FollowerFetch;
 import dev.tidemark.replica.LeaderObserver;
 import dev.tidemark.replica.PartitionLeader;
@@ -50,6 +52,7 @@ final class SessionPartition implements LeaderObserver {
   private FollowerFetch request;
   private long sentHighWatermark;
   private long sentLogStartOffset;
+  private CompactionMark sentMark = CompactionMark.NONE;
   private int sentError;
   private boolean sentFinalEnd;
   private boolean isRecorded;
@@ -84,6 +87,7 @@ final class SessionPartition implements LeaderObserver {
     sentError = Errors.NONE.code();
     sentHighWatermark = newRequest.highWatermark();
     sentLogStartOffset = newRequest.logStartOffset();
+    sentMark = newRequest.mark();
     isRecorded = false;
   }
 
@@ -160,7 +164,8 @@ final class SessionPartition implements LeaderObserver {
     if (throttled && isInSync(partition)) {
       owner.onPartitionChanged(this); // the follower has joined the ISR, which is never throttled
     }
-    if (partition.log().logStartOffset() != sentLogStartOffset) {
+    if (partition.log().logStartOffset() != sentLogStartOffset
+        || !partition.log().manifest().loaded().compaction().mark().equals(sentMark)) {
       owner.onMinorChange(this);
     }
   }
@@ -310,11 +315,20 @@ final class SessionPartition implements LeaderObserver {
         || FetchResponse.isDivergingEpoch(data);
   }
 
-  /** Whether the response has a high watermark or log start offset that has not been sent yet. */
+  /**
+   * Whether the response has a high watermark, log start offset or compaction mark that has not
+   * been sent yet.
+   */
   boolean hasMinorChange(PartitionData data) {
     return data.errorCode() == Errors.NONE.code()
         && (data.highWatermark() != sentHighWatermark
-            || data.logStartOffset() != sentLogStartOffset);
+            || data.logStartOffset() != sentLogStartOffset
+            || !markIn(data).equals(sentMark));
+  }
+
+  private CompactionMark markIn(PartitionData data) {
+    CompactionNotice notice = ReplicaFetchFields.compactionNoticeIn(data);
+    return notice == null ? sentMark : notice.leader().mark();
   }
 
   /** Records the state that is being sent to the follower. */
@@ -325,6 +339,7 @@ final class SessionPartition implements LeaderObserver {
     if (data.errorCode() == Errors.NONE.code()) {
       sentHighWatermark = data.highWatermark();
       sentLogStartOffset = data.logStartOffset();
+      sentMark = markIn(data);
     }
   }
 

@@ -3,7 +3,7 @@ package dev.tidemark.sim.check;
 import dev.tidemark.compare.ReplicaDifference;
 import dev.tidemark.env.Directory;
 import dev.tidemark.log.LogId;
-import dev.tidemark.log.PurgeMark;
+import dev.tidemark.log.manifest.ManifestFile;
 import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.metadata.ReadConfig;
 import dev.tidemark.node.NodeInsight;
@@ -496,8 +496,10 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
         ReplicaTracker replica = node.find(id);
         long logEndOffset = replica == null ? 0 : replica.log.logEndOffset();
         long endOffset =
-            PurgeMark.read(node.node.directoryOf(id.dirName()), logEndOffset).endOffset();
-        purgedEndOffsets.merge(id, endOffset, Math::max);
+            ManifestFile.read(node.node.directoryOf(id.dirName())).purged().endOffset();
+        // The mark of a damaged manifest is unknown.
+        purgedEndOffsets.merge(
+            id, endOffset == Long.MAX_VALUE ? logEndOffset : endOffset, Math::max);
       } catch (IOException e) {
         // The disk is failing; an earlier call may have seen the mark.
       }
@@ -544,7 +546,8 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
     for (ReplicaTracker one : node.replicas) {
       one.contents.checkNew(one.replica.highWatermark());
       if (one.model.mirror == null) {
-        one.model.committed.onCompactionHorizon(one.replica.marks().compactionHorizon());
+        one.model.committed.onCompactionHorizon(
+            one.log.manifest().loaded().compaction().mark().horizon());
       }
     }
     Directory logDir = node.node.metadataLogDir();

@@ -1,10 +1,7 @@
 package dev.tidemark.sim.check;
 
-import dev.tidemark.log.EvictedProducers;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -193,11 +190,7 @@ public final class ReplicaSurvey {
   }
 
   private static boolean hasEvicted(PartitionLog log) {
-    try {
-      return log.dir().exists(EvictedProducers.FILE);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return log.manifest().loaded().evicted().offset() >= 0;
   }
 
   private static List<String> producers(

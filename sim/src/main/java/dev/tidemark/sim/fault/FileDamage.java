@@ -4,8 +4,8 @@ import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.log.JournalReplay;
 import dev.tidemark.log.LogId;
+import dev.tidemark.log.OffsetCheckpoint;
 import dev.tidemark.log.PartitionFiles;
-import dev.tidemark.logdir.CleanerCheckpoint;
 import dev.tidemark.logdir.LogDirCheckpoint;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.replica.HostedReplica;
@@ -263,7 +263,7 @@ final class FileDamage {
    */
   private void damageOtherFile(String name, Directory dir) throws IOException {
     Directory logDir = node.logDirOf(name);
-    List<String> shared = List.of(LogDirCheckpoint.FILE, CleanerCheckpoint.FILE);
+    List<String> shared = List.of(LogDirCheckpoint.FILE, OffsetCheckpoint.CLEANER_OFFSETS);
     Map<String, List<String>> filesByKind = new TreeMap<>();
     for (String file : dir.list()) {
       filesByKind.computeIfAbsent(file.replaceAll("\\d", ""), kind -> new ArrayList<>()).add(file);

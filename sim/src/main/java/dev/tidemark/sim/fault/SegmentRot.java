@@ -1,8 +1,8 @@
 package dev.tidemark.sim.fault;
 
-import dev.tidemark.log.CompactionHorizon;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.manifest.ManifestFile;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.replica.HostedReplica;
@@ -186,7 +186,7 @@ final class SegmentRot {
   private boolean wasCompacted() {
     try {
       for (ClusterNode one : context.cluster.brokers()) {
-        if (one.directoryOf(id.dirName()).exists(CompactionHorizon.FILE)) {
+        if (ManifestFile.read(one.directoryOf(id.dirName())).compaction().mark().horizon() > 0) {
           return true;
         }
       }

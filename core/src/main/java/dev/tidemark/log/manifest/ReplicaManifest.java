@@ -1,0 +1,66 @@
+package dev.tidemark.log.manifest;
+
+/**
+ * The facts about a replica that its segments do not show. Only a {@link LogEdit} changes them.
+ *
+ * @param logStartOffset at most the log start offset; the checkpoint may be ahead
+ * @param expectedEndOffset how far the cluster may rely on a log that has failed or lost records,
+ *     until the replica is admitted again; otherwise 0
+ * @param evicted the last batch of the producers that were evicted, which recovery does not restore
+ * @param isRebuilt whether this replaces a missing or damaged file, and awaits {@link LogEdit.Open}
+ */
+public record ReplicaManifest(
+    long logStartOffset,
+    long expectedEndOffset,
+    Evicted evicted,
+    CompactionState compaction,
+    PurgeMark purged,
+    PassTimes passes,
+    boolean isRebuilt) {
+  /** The expected end offset of a log that lacks an unknown number of records. */
+  public static final long UNKNOWN_END = Long.MAX_VALUE;
+
+  public static final ReplicaManifest EMPTY =
+      new ReplicaManifest(
+          0, 0, Evicted.NONE, CompactionState.NONE, PurgeMark.NONE, PassTimes.NONE, false);
+
+  /** An offset with its leader epoch, which reveals whether that record was truncated since. */
+  public record Evicted(long offset, int leaderEpoch) {
+    public static final Evicted NONE = new Evicted(-1, -1);
+  }
+
+  ReplicaManifest withStart(long next) {
+    return new ReplicaManifest(
+        next, expectedEndOffset, evicted, compaction, purged, passes, isRebuilt);
+  }
+
+  ReplicaManifest withExpectedEnd(long next) {
+    return new ReplicaManifest(
+        logStartOffset, next, evicted, compaction, purged, passes, isRebuilt);
+  }
+
+  ReplicaManifest withEvicted(Evicted next) {
+    return new ReplicaManifest(
+        logStartOffset, expectedEndOffset, next, compaction, purged, passes, isRebuilt);
+  }
+
+  ReplicaManifest withCompaction(CompactionState next) {
+    return new ReplicaManifest(
+        logStartOffset, expectedEndOffset, evicted, next, purged, passes, isRebuilt);
+  }
+
+  ReplicaManifest withPurged(PurgeMark next) {
+    return new ReplicaManifest(
+        logStartOffset, expectedEndOffset, evicted, compaction, next, passes, isRebuilt);
+  }
+
+  ReplicaManifest withPasses(PassTimes next) {
+    return new ReplicaManifest(
+        logStartOffset, expectedEndOffset, evicted, compaction, purged, next, isRebuilt);
+  }
+
+  ReplicaManifest withRebuilt(boolean next) {
+    return new ReplicaManifest(
+        logStartOffset, expectedEndOffset, evicted, compaction, purged, passes, next);
+  }
+}

@@ -1,0 +1,54 @@
+package dev.tidemark.replica;
+
+import dev.tidemark.log.CompactionMarks;
+import dev.tidemark.log.DirtySection;
+import dev.tidemark.log.manifest.CompactionState;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A leader's part in compaction: it decides the mark, sends it to the followers, and adopts a
+ * higher one that they have from its predecessor. Stateless and created on demand.
+ */
+public record LeaderCompaction(PartitionLeader leader) {
+  /** Raises the mark over a section that was computed in this event. */
+  public void decide(DirtySection section) {
+    marks().decide(section, leader.lowestFetchOffset());
+    leader.announceRemovals();
+  }
+
+  /** Whether the next mark must wait, because a comparison needs logs that hold still. */
+  public boolean isHeld() {
+    long nowMs = leader.context().clock().monotonicMs();
+    return leader.followerProofs().stream().anyMatch(follower -> follower.holdsCompaction(nowMs));
+  }
+
+  /** Other records will take the offsets that an unfinished copy lacks when it is elected. */
+  void onEpochStarted() {
+    if (!marks().hasRecordsOf(marks().loaded().mark())) {
+      marks().dropMark();
+    }
+  }
+
+  void onFetch(FollowerFetch fetch) {
+    try {
+      if (fetch.mark().horizon() > 0 && marks().adopt(fetch.mark())) {
+        leader.announceRemovals();
+      }
+    } catch (IOException e) {
+      leader.log().failureLog().warn("Reading the manifest", e);
+    }
+  }
+
+  @Nullable CompactionNotice noticeFor(FollowerFetch fetch) throws IOException {
+    CompactionState state = marks().current();
+    boolean isMarkLost = !marks().hasRecordsOf(fetch.mark());
+    return isMarkLost || leader.log().config().compact() || !state.equals(CompactionState.NONE)
+        ? new CompactionNotice(state, isMarkLost)
+        : null;
+  }
+
+  private CompactionMarks marks() {
+    return leader.log().compaction();
+  }
+}
