@@ -1,5 +1,6 @@
 package dev.tidemark.share;
 
+import dev.tidemark.share.GroupBudget.Holder;
 import java.util.List;
 import org.apache.kafka.clients.consumer.internals.ShareAcquireMode;
 import org.apache.kafka.common.TopicIdPartition;
@@ -13,7 +14,7 @@ import org.apache.kafka.common.message.ShareFetchResponseData.PartitionData;
  * @param mayExceed whether the first batch is returned even if it exceeds {@code maxBytes}
  */
 public record Acquisition(
-    String group,
+    Holder holder,
     String member,
     ShareSettings settings,
     List<TopicIdPartition> partitions,
@@ -23,9 +24,13 @@ public record Acquisition(
     int maxBytes,
     boolean mayExceed) {
 
+  String group() {
+    return holder.group();
+  }
+
   Acquisition of(List<TopicIdPartition> some) {
     return new Acquisition(
-        group, member, settings, some, mode, batchSize, maxRecords, maxBytes, mayExceed);
+        holder, member, settings, some, mode, batchSize, maxRecords, maxBytes, mayExceed);
   }
 
   /** What remains once {@code acquired} is in the response. */
@@ -37,7 +42,7 @@ public record Acquisition(
     return records == 0
         ? this
         : new Acquisition(
-            group,
+            holder,
             member,
             settings,
             partitions,

@@ -7,6 +7,7 @@ import dev.tidemark.log.LogOffsetOutOfRangeException;
 import dev.tidemark.replica.HighWatermarkListener;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
+import dev.tidemark.share.GroupBudget.Holder;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -47,6 +48,10 @@ final class LedSharePartition implements HighWatermarkListener {
   private final ShareContext context;
   private final PartitionEvents events;
   private final String group;
+
+  /** Names the client that opened this, since records stay in flight without a member's lock. */
+  private final Holder holder;
+
   private final TopicIdPartition id;
   private final PartitionLeader leader;
   private final int leaderEpoch;
@@ -72,14 +77,15 @@ final class LedSharePartition implements HighWatermarkListener {
 
   LedSharePartition(
       ShareContext context,
-      String group,
+      Holder holder,
       TopicIdPartition id,
       PartitionLeader leader,
       ShareSettings settings,
       Runnable onClosed) {
     this.context = context;
     this.events = new PartitionEvents(context, leader, this::run);
-    this.group = group;
+    this.group = holder.group();
+    this.holder = holder;
     this.id = id;
     this.leader = leader;
     this.leaderEpoch = leader.leaderEpoch();
@@ -123,7 +129,7 @@ final class LedSharePartition implements HighWatermarkListener {
   }
 
   void load() {
-    context.stats().addPartitions(group, 1);
+    context.stats().addPartitions(holder, 1);
     leader.addListener(this);
     run(
         () ->
@@ -167,7 +173,7 @@ final class LedSharePartition implements HighWatermarkListener {
             state,
             writer,
             deadLetters,
-            new ShareReader(events, group, leader, state, () -> changed = true));
+            new ShareReader(events, holder, leader, state, () -> changed = true));
     changed = true;
   }
 
@@ -250,7 +256,7 @@ final class LedSharePartition implements HighWatermarkListener {
   }
 
   private void count(long inFlight, long entries) {
-    context.stats().addInFlight(group, inFlight - countedInFlight, entries - countedEntries);
+    context.stats().addInFlight(holder, inFlight - countedInFlight, entries - countedEntries);
     countedEntries = entries;
     countedInFlight = inFlight;
   }
@@ -425,7 +431,7 @@ final class LedSharePartition implements HighWatermarkListener {
     closedWith = error;
     onClosed.run();
     leader.removeListener(this);
-    context.stats().addPartitions(group, -1);
+    context.stats().addPartitions(holder, -1);
     count(0, 0);
     locks.close();
     List.copyOf(acknowledging).forEach(done -> complete(done, error));

@@ -102,12 +102,12 @@ public final class SharePartitions {
       } else if (partition != null) {
         partition.join(wanted.member(), wanted.settings());
         error = partition.failure();
-      } else if (context.stats().hasTooManyPartitions(key.group)) {
+      } else if (context.stats().hasTooManyPartitions(wanted.holder())) {
         error = OUT_OF_HEAP;
       } else {
         partition =
             new LedSharePartition(
-                context, key.group, id, leader, wanted.settings(), () -> open.remove(key));
+                context, wanted.holder(), id, leader, wanted.settings(), () -> open.remove(key));
         open.put(key, partition);
         partition.join(wanted.member(), wanted.settings());
         partition.load();

@@ -7,6 +7,7 @@ import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.Prefetch;
 import dev.tidemark.log.VerifiedReads;
 import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.share.GroupBudget.Holder;
 import java.io.IOException;
 import java.util.List;
 import kafka.server.share.ShardSharePartition;
@@ -22,7 +23,7 @@ final class ShareReader {
   private static final int MAX_STEPS = 4;
 
   private final PartitionEvents events;
-  private final String group;
+  private final Holder holder;
   private final PartitionLeader leader;
   private final ShardSharePartition state;
   private final Runnable onLoaded;
@@ -36,12 +37,12 @@ final class ShareReader {
   /** {@code onLoaded} is called when a read no longer has to wait for the disk. */
   ShareReader(
       PartitionEvents events,
-      String group,
+      Holder holder,
       PartitionLeader leader,
       ShardSharePartition state,
       Runnable onLoaded) {
     this.events = events;
-    this.group = group;
+    this.holder = holder;
     this.leader = leader;
     this.state = state;
     this.onLoaded = onLoaded;
@@ -63,14 +64,14 @@ final class ShareReader {
     if (offset < 0 || offset >= end || (offset == fruitlessOffset && end == fruitlessEnd)) {
       return -1;
     }
-    return !state.isInFlight(offset) && events.context().stats().hasTooManyInFlight(group)
+    return !state.isInFlight(offset) && events.context().stats().hasTooManyInFlight(holder)
         ? -1
         : offset;
   }
 
   /** Whether only other partitions' records in flight keep this one from delivering. */
   boolean waitsForHeap(ShareSettings settings) {
-    return events.context().stats().hasTooManyInFlight(group)
+    return events.context().stats().hasTooManyInFlight(holder)
         && state.inFlightCount() == 0
         && state.nextOffset() < endOffset(settings);
   }

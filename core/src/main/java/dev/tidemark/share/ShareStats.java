@@ -1,6 +1,7 @@
 package dev.tidemark.share;
 
 import dev.tidemark.metrics.MetricVisitor;
+import dev.tidemark.share.GroupBudget.Holder;
 import java.util.List;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.server.share.acknowledge.ShareAcknowledgementBatch;
@@ -29,21 +30,21 @@ public final class ShareStats {
     this.entries = new GroupBudget(maxHeapBytes / 3 * 2 / OFFSET_BYTES);
   }
 
-  boolean hasTooManyPartitions(String group) {
-    return !partitions.admits(group, 1);
+  boolean hasTooManyPartitions(Holder holder) {
+    return !partitions.admits(holder, 1);
   }
 
-  boolean hasTooManyInFlight(String group) {
-    return !entries.admits(group, 1);
+  boolean hasTooManyInFlight(Holder holder) {
+    return !entries.admits(holder, 1);
   }
 
-  void addPartitions(String group, int change) {
-    partitions.add(group, change);
+  void addPartitions(Holder holder, int change) {
+    partitions.add(holder, change);
   }
 
-  void addInFlight(String group, long offsetChange, long entryChange) {
+  void addInFlight(Holder holder, long offsetChange, long entryChange) {
     inFlight += offsetChange;
-    entries.add(group, entryChange);
+    entries.add(holder, entryChange);
   }
 
   void countExpiredLocks(long count) {

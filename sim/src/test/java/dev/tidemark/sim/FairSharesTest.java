@@ -361,4 +361,47 @@ class FairSharesTest extends ShareGroupFixture {
 
     assertThat(other.fetch(1)).containsExactly("0-0#1");
   }
+
+  /** Fetches from one host, each time in a new group, until the broker rejects that. */
+  private void fetchInNewGroupsUntil(Errors error, boolean joins) {
+    AtomicInteger groups = new AtomicInteger();
+    ShareClient greedy =
+        new ShareClient(cluster, "greedy", "t")
+            .with(request -> request.setShareSessionEpoch(0).setMaxWaitMs(PROMPT_MS));
+    greedy.until(
+        () -> {
+          String group = "g" + groups.incrementAndGet();
+          greedy.inGroup(group);
+          if (joins) {
+            cluster.configure(
+                ConfigResource.Type.GROUP, group, "share.auto.offset.reset", "earliest");
+            greedy.join();
+          }
+          return greedy.fetch(1);
+        },
+        List.of(error.name())::equals);
+  }
+
+  @Test
+  void aClientWithSessionsInManyGroupsLeavesHeapForAnother() throws IOException {
+    startWithSmallHeap();
+    produce(1);
+
+    fetchInNewGroupsUntil(Errors.SHARE_SESSION_LIMIT_REACHED, false);
+
+    assertThat(memberOf("other", "t").fetch(1)).containsExactly("0-0#1");
+  }
+
+  /** One record per group exhausts the share partitions, and 450 the records in flight. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 450})
+  void aClientWithLocksInManyGroupsLeavesHeapForAnother(int records) throws IOException {
+    startWithSmallHeap();
+    produce(records);
+    ShareClient other = memberOf("other", "t");
+
+    fetchInNewGroupsUntil(Errors.REPLICA_NOT_AVAILABLE, true);
+
+    assertThat(other.fetch(1)).containsExactly("0-" + (records - 1) + "#1");
+  }
 }

@@ -207,7 +207,7 @@ public final class ShareFetchHandler {
         new ShareFetch(
             shards,
             new Acquisition(
-                member.group(),
+                session.holder(),
                 member.id(),
                 settings.apply(member.group()),
                 readable,

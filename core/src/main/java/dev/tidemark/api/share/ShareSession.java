@@ -1,5 +1,6 @@
 package dev.tidemark.api.share;
 
+import dev.tidemark.share.GroupBudget.Holder;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -60,6 +61,10 @@ final class ShareSession {
   }
 
   /** The principal and host that opened the session. */
+  Holder holder() {
+    return new Holder(member.group(), client);
+  }
+
   String client() {
     return client;
   }

@@ -4,6 +4,7 @@ import dev.tidemark.api.share.ShareSession.Member;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.shard.ShardCalls;
 import dev.tidemark.share.GroupBudget;
+import dev.tidemark.share.GroupBudget.Holder;
 import dev.tidemark.share.SharePartitions;
 import dev.tidemark.share.ShareSettings;
 import java.util.HashMap;
@@ -68,7 +69,10 @@ public final class ShareSessions {
     }
     try {
       checkSlots(member.group(), client);
-      checkCapacity(member, partitions.size(), bytesOf(member, partitions.size()));
+      checkCapacity(
+          new Holder(member.group(), client),
+          partitions.size(),
+          bytesOf(member, partitions.size()));
     } catch (ShareSessionLimitReachedException e) {
       if (old != null) {
         release(member);
@@ -80,7 +84,7 @@ public final class ShareSessions {
     sessions.put(member, session);
     count(session, 1);
     byConnection.computeIfAbsent(connectionId, id -> new LinkedHashSet<>()).add(session);
-    bytes.add(session.member().group(), bytesOf(member, partitions.size()));
+    bytes.add(session.holder(), bytesOf(member, partitions.size()));
     return session;
   }
 
@@ -99,9 +103,9 @@ public final class ShareSessions {
         (int) partitions.stream().filter(one -> !session.partitions().contains(one)).count();
     if (added > 0) {
       checkCapacity(
-          session.member(), session.partitions().size() + added, (long) added * PARTITION_BYTES);
+          session.holder(), session.partitions().size() + added, (long) added * PARTITION_BYTES);
       partitions.forEach(session::add);
-      bytes.add(session.member().group(), (long) added * PARTITION_BYTES);
+      bytes.add(session.holder(), (long) added * PARTITION_BYTES);
     }
   }
 
@@ -110,7 +114,7 @@ public final class ShareSessions {
    */
   void forget(ShareSession session, PartitionId partition) {
     if (isOpen(session) && session.partitions().remove(partition)) {
-      bytes.add(session.member().group(), -PARTITION_BYTES);
+      bytes.add(session.holder(), -PARTITION_BYTES);
       leave(session.member(), partition);
     }
   }
@@ -144,12 +148,12 @@ public final class ShareSessions {
     countsByClient.remove(session.client(), 0);
   }
 
-  private void checkCapacity(Member member, int partitions, long addedBytes) {
+  private void checkCapacity(Holder holder, int partitions, long addedBytes) {
     if (partitions > MAX_PARTITIONS) {
       throw limitReached(
           "A share session may have %d partitions. Use more consumers.".formatted(MAX_PARTITIONS));
     }
-    if (!bytes.admits(member.group(), addedBytes)) {
+    if (!bytes.admits(holder, addedBytes)) {
       throw limitReached(
           "Share sessions take their whole share of the broker's heap. Stop some share consumers, or raise -Xmx in TIDEMARK_HEAP_OPTS.");
     }
@@ -180,7 +184,7 @@ public final class ShareSessions {
       count(session, -1);
       byConnection.computeIfPresent(
           session.connectionId(), (id, all) -> all.remove(session) && all.isEmpty() ? null : all);
-      bytes.add(session.member().group(), -bytesOf(session.member(), session.partitions().size()));
+      bytes.add(session.holder(), -bytesOf(session.member(), session.partitions().size()));
       session.replaceFetch(() -> {});
     }
   }
