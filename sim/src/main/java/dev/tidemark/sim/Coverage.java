@@ -1,8 +1,11 @@
 package dev.tidemark.sim;
 
+import dev.tidemark.sim.load.Bystander;
 import dev.tidemark.virtual.SentFrame;
 import java.util.Collection;
+import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -18,7 +21,8 @@ public final class Coverage implements Consumer<SentFrame> {
   private final Set<Feature> features = EnumSet.noneOf(Feature.class);
   private final Set<ApiKeys> apis = EnumSet.noneOf(ApiKeys.class);
   private final SortedSet<String> configs = new TreeSet<>();
-  private long bystanderRequests;
+  private final Map<Bystander.Kind, Long> bystanderRequests = new EnumMap<>(Bystander.Kind.class);
+  private long bystanderRequestsBesideFault;
   private long bystanderRequestsWithoutLease;
 
   /** Records the feature if it is enabled, and returns {@code isOn}. */
@@ -37,7 +41,9 @@ public final class Coverage implements Consumer<SentFrame> {
     features.addAll(other.features);
     apis.addAll(other.apis);
     configs.addAll(other.configs);
-    bystanderRequests += other.bystanderRequests;
+    other.bystanderRequests.forEach(
+        (kind, count) -> bystanderRequests.merge(kind, count, Long::sum));
+    bystanderRequestsBesideFault += other.bystanderRequestsBesideFault;
     bystanderRequestsWithoutLease += other.bystanderRequestsWithoutLease;
   }
 
@@ -68,14 +74,25 @@ public final class Coverage implements Consumer<SentFrame> {
     return configs;
   }
 
-  void addBystanderRequest(boolean withoutLease) {
-    bystanderRequests++;
+  void addBystanderRequest(Bystander.Kind kind, boolean withoutLease, boolean besideFault) {
+    bystanderRequests.merge(kind, 1L, Long::sum);
+    bystanderRequestsBesideFault += besideFault ? 1 : 0;
     bystanderRequestsWithoutLease += withoutLease ? 1 : 0;
   }
 
   /** How many requests were held to the bystanders' time limit. */
   public long bystanderRequests() {
-    return bystanderRequests;
+    return bystanderRequests.values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  /** How many of those one kind of bystander sent. */
+  public long bystanderRequests(Bystander.Kind kind) {
+    return bystanderRequests.getOrDefault(kind, 0L);
+  }
+
+  /** How many of those were served while another partition of their state topic was unhealthy. */
+  public long bystanderRequestsBesideFault() {
+    return bystanderRequestsBesideFault;
   }
 
   /** How many of those a leader served without its lease. */

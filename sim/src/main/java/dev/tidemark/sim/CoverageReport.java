@@ -3,6 +3,7 @@ package dev.tidemark.sim;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.sim.fault.FaultKind;
+import dev.tidemark.sim.load.Bystander;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -78,6 +79,12 @@ public final class CoverageReport {
     lines.add(
         "judged requests of bystanders: %,d, of which %,d without a lease"
             .formatted(total.bystanderRequests(), total.bystanderRequestsWithoutLease()));
+    lines.add(
+        "judged requests of share groups: %,d, and of transactions: %,d, of which %,d beside an unhealthy state partition"
+            .formatted(
+                total.bystanderRequests(Bystander.Kind.SHARE_GROUP),
+                total.bystanderRequests(Bystander.Kind.TRANSACTION),
+                total.bystanderRequestsBesideFault()));
     lines.add("APIs: " + String.join(", ", total.apis().stream().map(api -> api.name).toList()));
     lines.add("configs: " + String.join(", ", total.configs()));
     return lines;

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Topics whose cleanup policies and other configs are drawn from the seed, with limits small enough
@@ -164,7 +165,13 @@ final class DrawnTopics {
       var producer = new DrawnProducer(cluster, topic.name, topic.partitions, options, violations);
       producers.add(producer);
       service.requireReads(topic.name);
-      service.require("a write to " + topic.name, producer::acknowledged, topic.name);
+      for (int i = 0; i < topic.partitions; i++) {
+        TopicPartition partition = new TopicPartition(topic.name, i);
+        service.require(
+            "a write to " + partition,
+            () -> producer.acknowledged(partition.partition()),
+            () -> List.of(partition));
+      }
       new DrawnConsumer(cluster, topic.name, topic.partitions);
       new LevelReader(cluster, topic.name, topic.partitions, reads);
       if (topic.isAltered) {

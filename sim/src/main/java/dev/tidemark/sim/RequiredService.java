@@ -21,8 +21,9 @@ import org.apache.kafka.image.TopicImage;
  * partition has min ISR and a leader that the lasting fault, if any, does not affect.
  */
 final class RequiredService {
-  /** A count of successes that must grow if all partitions of {@code topics} are usable. */
-  private record Operation(String description, IntSupplier successes, List<String> topics) {}
+  /** A count of successes that must grow if all the partitions that it needs are usable. */
+  private record Operation(
+      String description, IntSupplier successes, Supplier<List<TopicPartition>> needs) {}
 
   private final SimulatedCluster cluster;
   private final ClusterChecks checks;
@@ -41,9 +42,12 @@ final class RequiredService {
     readTopics.add(topic);
   }
 
-  /** Requires that an operation of a running client, which needs these topics, succeeds. */
-  void require(String description, IntSupplier successes, String... topics) {
-    operations.add(new Operation(description, successes, List.of(topics)));
+  /**
+   * Requires that an operation of a running client succeeds, unless one of the partitions that it
+   * needs at the time is unusable. Call once for each way in which it can succeed.
+   */
+  void require(String description, IntSupplier successes, Supplier<List<TopicPartition>> needs) {
+    operations.add(new Operation(description, successes, needs));
   }
 
   /**
@@ -59,7 +63,8 @@ final class RequiredService {
       before.forEach(
           (one, count) -> {
             if (one.successes.getAsInt() == count
-                && one.topics.stream().allMatch(topic -> isUsable(topic, suspects))) {
+                && !missing.contains(one.description)
+                && one.needs.get().stream().allMatch(needed -> isUsable(needed, suspects))) {
               missing.add(one.description);
             }
           });
@@ -95,10 +100,6 @@ final class RequiredService {
     return IntStream.range(0, found == null ? 0 : found.partitions().size())
         .mapToObj(index -> new TopicPartition(topic, index))
         .toList();
-  }
-
-  private boolean isUsable(String topic, List<Integer> suspects) {
-    return partitionsOf(topic).stream().allMatch(partition -> isUsable(partition, suspects));
   }
 
   /** {@code Availability} decides whether the fault is a reason to lack a leader or min ISR. */

@@ -35,6 +35,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
@@ -332,10 +334,10 @@ public final class Simulation {
     createMainTopic();
     RequiredService service = new RequiredService(cluster, checks, parameters);
     service.requireReads(TOPIC);
-    service.require("a write to " + TOPIC, this::acknowledged, TOPIC);
-    service.require("an offset commit", group::commits, TOPIC, Topic.GROUP_METADATA_TOPIC_NAME);
+    ReplicaHealth health = new ReplicaHealth(cluster, checks::image, ClusterNode::hasStrictLease);
     Workload load =
         new Workload(cluster, TOPIC, histories, group, checks.reads(), layout.recordsPerSecond());
+    requireWritesAndCommits(service, load);
     if (expiresProducers()) {
       load.keepWritersFromExpiring();
     }
@@ -380,11 +382,10 @@ public final class Simulation {
       new LevelReader(
           cluster, TransactionHistory.TOPIC, TransactionHistory.PARTITIONS, checks.reads());
       service.requireReads(TransactionHistory.TOPIC);
-      service.require(
-          "a committed transaction",
-          transactions::commits,
-          TransactionHistory.TOPIC,
-          Topic.TRANSACTION_STATE_TOPIC_NAME);
+      transactional
+          .needsOfCommits(health)
+          .forEach(
+              needs -> service.require("a committed transaction", transactions::commits, needs));
     }
     groups.start(TOPIC, transactional != null, checks, violations);
     if (hasUnsafe) {
@@ -405,13 +406,9 @@ public final class Simulation {
       link.mirror(mirrored);
       link.startFaults(plan, TOPIC, parameters.syncs());
     }
-    List<Bystander> bystanders =
-        Bystander.start(
-            cluster,
-            new ReplicaHealth(cluster, checks::image, ClusterNode::hasStrictLease),
-            coverage::addBystanderRequest);
+    List<Bystander> bystanders = startBystanders(health);
     bystanders.forEach(
-        one -> service.require("a bystander's write to " + one.topic(), one::writes, one.topic()));
+        one -> service.require("a write of " + one.name(), one::writes, one::partitions));
     FaultMix faults = runFaults(load);
     if (operator != null) {
       operator.stop();
@@ -458,6 +455,31 @@ public final class Simulation {
           .run()
           .forEach(one -> violations.add("unsynced transactions, " + one));
     }
+  }
+
+  private void requireWritesAndCommits(RequiredService service, Workload load) {
+    TopicPartition offsets = new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, 0);
+    for (var needs : load.needsOfWrites()) {
+      service.require("a write to " + TOPIC, this::acknowledged, needs);
+      // The members commit only after they have read new records.
+      service.require(
+          "an offset commit",
+          group::commits,
+          () -> Stream.concat(needs.get().stream(), Stream.of(offsets)).toList());
+    }
+  }
+
+  private List<Bystander> startBystanders(ReplicaHealth health) {
+    Bystander.Listener listener = coverage::addBystanderRequest;
+    List<Bystander> all = new ArrayList<>(Bystander.start(cluster, health, listener));
+    if (groups.hasShareGroups()) {
+      all.add(Bystander.startShareGroup(cluster, health, listener));
+    }
+    if (transactionSetup != null) {
+      boolean version2 = transactionSetup.version2() && cluster.randomness("bystander").chance(50);
+      all.add(Bystander.startTransactions(cluster, health, listener, version2));
+    }
+    return all;
   }
 
   /**

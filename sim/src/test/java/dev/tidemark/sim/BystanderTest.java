@@ -2,14 +2,23 @@ package dev.tidemark.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.sim.check.ReplicaHealth;
 import dev.tidemark.sim.load.Bystander;
+import dev.tidemark.sim.load.Bystander.Kind;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.server.share.SharePartitionKey;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The bystander check judges while a fault is elsewhere, and only then. */
 class BystanderTest {
@@ -93,7 +102,80 @@ class BystanderTest {
 
     cluster.broker(1).machine().denyAccess(path -> path.contains("/" + Bystander.TOPIC + "-0"));
 
-    assertThat(health.of(Bystander.TOPIC)).isNull();
-    assertThat(health.of(Topic.GROUP_METADATA_TOPIC_NAME)).isNotNull();
+    assertThat(health.of(List.of(new TopicPartition(Bystander.TOPIC, 0)))).isEmpty();
+    assertThat(health.of(List.of(new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, 0))))
+        .isNotEmpty();
+  }
+
+  /**
+   * Broker 1 leads the data, with follower 3. Broker 2 leads both partitions of each state topic:
+   * the bystander's with follower 3, and the other with follower 4.
+   */
+  private void startWithCoordinators(boolean version2) throws IOException {
+    cluster = new ClusterDriver(1, 4, Map.of("replica.lag.time.max.ms", "30000"));
+    cluster.create(Bystander.TOPIC, List.of(1, 3));
+    cluster.create(Topic.GROUP_METADATA_TOPIC_NAME, List.of(1, 3));
+    createState(Topic.TRANSACTION_STATE_TOPIC_NAME, "onlooker");
+    createState(
+        Topic.SHARE_GROUP_STATE_TOPIC_NAME,
+        SharePartitionKey.asCoordinatorKey("beachcombers", cluster.topicId(Bystander.TOPIC), 0));
+    var health =
+        new ReplicaHealth(
+            cluster.cluster(), cluster.broker(CONTROLLER).insight()::committed, node -> false);
+    Bystander.start(cluster.cluster(), health, judged::addBystanderRequest);
+    Bystander.startShareGroup(cluster.cluster(), health, judged::addBystanderRequest);
+    Bystander.startTransactions(cluster.cluster(), health, judged::addBystanderRequest, version2);
+    cluster.await(
+        () -> Stream.of(Kind.values()).allMatch(kind -> judged.bystanderRequests(kind) > 0));
+  }
+
+  private void createState(String topic, String key) {
+    List<List<Integer>> replicas = new ArrayList<>(List.of(List.of(2, OTHER_BROKER)));
+    replicas.add(Utils.abs(key.hashCode()) % 2, List.of(2, 3));
+    cluster.callController(AdminRequests.createTopic(topic, replicas, Map.of()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shareGroupsAndTransactionsAreJudgedWhileAnotherStatePartitionIsStalled(boolean version2)
+      throws IOException {
+    startWithCoordinators(version2);
+    cluster.cut(2, OTHER_BROKER);
+
+    assertThat(violationsAfterMs(20_000)).isEmpty();
+    assertThat(judged.bystanderRequests(Kind.SHARE_GROUP)).isGreaterThan(90);
+    assertThat(judged.bystanderRequests(Kind.TRANSACTION)).isGreaterThan(90);
+    assertThat(judged.bystanderRequestsBesideFault()).isGreaterThan(180);
+  }
+
+  /** Broker 1 is the data partition's leader, and broker 3 the state partitions' follower. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void anUnexplainedDelayAtTheCoordinatorIsReportedWhileAnotherStatePartitionIsStalled(int peer)
+      throws IOException {
+    startWithCoordinators(true);
+    cluster.cut(2, OTHER_BROKER);
+    cluster.cluster().network.distance("n2", "n" + peer, 1_200);
+
+    assertThat(violationsAfterMs(4_000))
+        .hasSize(2)
+        .anyMatch(
+            one -> one.contains("bystander-share-group") && one.contains("no ShareAcknowledge"))
+        .anyMatch(one -> one.contains("bystander-transaction"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void aCutAtTheirOwnCoordinatorExcusesThemUntilItHeals(int peer) throws IOException {
+    startWithCoordinators(false);
+    cluster.cut(2, peer);
+    cluster.runForMs(5_000);
+    long acknowledgements = judged.bystanderRequests(Kind.SHARE_GROUP);
+    long transactions = judged.bystanderRequests(Kind.TRANSACTION);
+    cluster.heal();
+
+    assertThat(violationsAfterMs(15_000)).isEmpty();
+    assertThat(judged.bystanderRequests(Kind.SHARE_GROUP)).isGreaterThan(acknowledgements + 20);
+    assertThat(judged.bystanderRequests(Kind.TRANSACTION)).isGreaterThan(transactions + 20);
   }
 }

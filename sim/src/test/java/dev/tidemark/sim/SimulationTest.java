@@ -3,6 +3,7 @@ package dev.tidemark.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.sim.fault.FaultKind;
+import dev.tidemark.sim.load.Bystander;
 import dev.tidemark.virtual.OtherProcess;
 import java.nio.file.Path;
 import java.util.Map;
@@ -44,6 +45,8 @@ class SimulationTest {
     }
     assertThat(batch.faultKinds()).containsExactly(FaultKind.values());
     assertThat(batch.report().total().bystanderRequestsWithoutLease()).isPositive();
+    assertThat(Bystander.Kind.values())
+        .allMatch(kind -> batch.report().total().bystanderRequests(kind) > 0);
     assertThat(batch.report().total().features()).containsExactly(Feature.values());
     assertThat(NotDrawn.withoutReason(batch.report().total()))
         .as("draw these, or give a reason in NotDrawn")

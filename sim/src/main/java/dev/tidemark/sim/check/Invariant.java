@@ -148,7 +148,10 @@ public enum Invariant {
   LOSS_ACCOUNTED,
   /** A promoted log has no open transaction and no producer of its source. */
   CLEAN_PRODUCERS,
-  /** A partition or group whose own replicas stay healthy and connected serves within a second. */
+  /**
+   * A partition, group or transaction whose own replicas stay healthy and connected serves within a
+   * second.
+   */
   BYSTANDER_SERVED;
 
   /** The name used in reports: lower case, with dashes. */

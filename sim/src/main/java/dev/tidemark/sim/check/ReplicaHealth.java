@@ -17,6 +17,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.BrokerRegistration;
@@ -33,7 +37,11 @@ public final class ReplicaHealth {
 
   /** Two equal values mean that nothing has restarted, moved or reset the replicas in between. */
   public record Condition(
-      int leader, int partitionEpoch, List<PartitionReplica> roles, int interferences) {
+      TopicPartition partition,
+      int leader,
+      int partitionEpoch,
+      List<PartitionReplica> roles,
+      int interferences) {
     /** What the leader knows of its followers now. */
     public String describeLeader() {
       return roles.stream()
@@ -75,9 +83,34 @@ public final class ReplicaHealth {
   }
 
   /**
-   * The condition of partition 0 of a topic without unclean elections; null unless it is healthy.
+   * The conditions of partitions that a client needs together, in topics without unclean elections.
+   * Empty unless all are healthy and their leaders are connected.
    */
-  public @Nullable Condition of(String topic) {
+  public List<Condition> of(List<TopicPartition> partitions) {
+    pollStorage();
+    List<Integer> leaders = partitions.stream().map(this::leaderOf).toList();
+    if (leaders.stream().anyMatch(id -> id < 0)) {
+      return List.of();
+    }
+    List<Condition> all = new ArrayList<>();
+    for (TopicPartition partition : partitions) {
+      Condition one = conditionOf(partition, leaders);
+      if (one == null) {
+        return List.of();
+      }
+      all.add(one);
+    }
+    return all;
+  }
+
+  /** Whether another partition of the same topic is unhealthy. */
+  public boolean hasUnhealthySibling(TopicPartition own) {
+    return IntStream.range(0, partitionCount(own.topic()))
+        .filter(index -> index != own.partition())
+        .anyMatch(index -> conditionOf(new TopicPartition(own.topic(), index), List.of()) == null);
+  }
+
+  private void pollStorage() {
     for (ClusterNode node : cluster.brokers()) {
       int count = node.machine().storageImpairments();
       if (node.machine().hasImpairedStorage()
@@ -86,10 +119,14 @@ public final class ReplicaHealth {
         impairedUntilMs.put(node.id(), cluster.violations.nowMs() + STORAGE_AFTERMATH_MS);
       }
     }
-    PartitionRegistration state = stateOf(topic);
+  }
+
+  /** {@code peers} are further brokers that the leader must reach. */
+  private @Nullable Condition conditionOf(TopicPartition partition, List<Integer> peers) {
+    PartitionRegistration state = stateOf(partition);
     if (state == null
         || !state.hasLeader()
-        || !(healthyRole(state.leader, topic) instanceof PartitionLeader leader)
+        || !(healthyRole(state.leader, partition) instanceof PartitionLeader leader)
         || leader.partitionEpoch() != state.partitionEpoch
         || leader.isUnderMinIsr()
         || (!holdsLease(state.leader)
@@ -113,55 +150,78 @@ public final class ReplicaHealth {
         members.add(id);
       }
     }
-    return conditionOf(topic, state, members);
+    return conditionOf(partition, state, members, peers);
   }
 
   private @Nullable Condition conditionOf(
-      String topic, PartitionRegistration state, Set<Integer> members) {
+      TopicPartition partition,
+      PartitionRegistration state,
+      Set<Integer> members,
+      List<Integer> peers) {
     List<PartitionReplica> roles = new ArrayList<>();
-    String leader = cluster.node(state.leader).host();
-    int interferences = 0;
     for (int id : members) {
-      PartitionReplica role = healthyRole(id, topic);
-      String host = cluster.node(id).host();
-      if (role == null
-          || role.leaderEpoch() != state.leaderEpoch
-          || cluster.network.isImpaired(leader, host)
-          || cluster.network.isImpaired(host, leader)) {
+      PartitionReplica role = healthyRole(id, partition);
+      if (role == null || role.leaderEpoch() != state.leaderEpoch) {
         return null;
       }
       roles.add(role);
+    }
+    Set<Integer> linked = new TreeSet<>(members);
+    linked.addAll(peers);
+    String leader = cluster.node(state.leader).host();
+    int interferences = 0;
+    for (int id : linked) {
+      String host = cluster.node(id).host();
+      if (cluster.network.isImpaired(leader, host) || cluster.network.isImpaired(host, leader)) {
+        return null;
+      }
       interferences += cluster.network.interferences(leader, host);
     }
-    return new Condition(state.leader, state.partitionEpoch, roles, interferences);
+    return new Condition(partition, state.leader, state.partitionEpoch, roles, interferences);
   }
 
-  private @Nullable PartitionReplica healthyRole(int nodeId, String topic) {
+  private @Nullable PartitionReplica healthyRole(int nodeId, TopicPartition partition) {
     ClusterNode node = cluster.node(nodeId);
     NodeInsight process = node.insight();
     if (process == null
         || !node.isReady()
         || node.isShuttingDown()
         || node.machine().hasThrown()
-        || node.wasDamaged(topic + "-0")
+        || node.wasDamaged(partition.toString())
         || node.dataShards().stream().anyMatch(SimShard::isSuspended)
         || cluster.violations.nowMs() < impairedUntilMs.getOrDefault(nodeId, 0L)) {
       return null;
     }
-    PartitionReplica role = process.replica(topic, 0);
+    PartitionReplica role = process.replica(partition.topic(), partition.partition());
     return role == null || role.isStopped() || node.machine().isDenied(role.log().dir().path())
         ? null
         : role;
   }
 
-  private @Nullable PartitionRegistration stateOf(String topic) {
-    TopicImage known = committed.get().topics().getTopic(topic);
-    return known == null ? null : known.partitions().get(0);
+  private @Nullable PartitionRegistration stateOf(TopicPartition partition) {
+    TopicImage known = committed.get().topics().getTopic(partition.topic());
+    return known == null ? null : known.partitions().get(partition.partition());
   }
 
-  /** The leader of partition 0, healthy or not; negative if there is none. */
-  public int leaderOf(String topic) {
-    PartitionRegistration state = stateOf(topic);
+  private int partitionCount(String topic) {
+    TopicImage known = committed.get().topics().getTopic(topic);
+    return known == null ? 0 : known.partitions().size();
+  }
+
+  /** The partition of a coordinator's topic that stores a key; the first until the topic exists. */
+  public TopicPartition partitionFor(String topic, String key) {
+    return new TopicPartition(
+        topic, Utils.abs(key.hashCode()) % Math.max(1, partitionCount(topic)));
+  }
+
+  /** The id of an existing topic. */
+  public Uuid idOf(String topic) {
+    return committed.get().topics().getTopic(topic).id();
+  }
+
+  /** The leader of a partition, healthy or not; negative if there is none. */
+  public int leaderOf(TopicPartition partition) {
+    PartitionRegistration state = stateOf(partition);
     return state == null ? -1 : state.leader;
   }
 

@@ -1,70 +1,92 @@
 package dev.tidemark.sim.load;
 
 import dev.tidemark.sim.SimulatedCluster;
-import dev.tidemark.sim.TransactionRequests;
 import dev.tidemark.sim.TransactionRequests.Call;
 import dev.tidemark.sim.check.Invariant;
 import dev.tidemark.sim.check.ReplicaHealth;
+import dev.tidemark.sim.check.ReplicaHealth.Condition;
 import dev.tidemark.sim.check.Violations;
+import dev.tidemark.sim.load.BystanderScript.Result;
+import dev.tidemark.sim.load.BystanderScript.Step;
 import java.util.List;
-import java.util.Objects;
+import java.util.Locale;
+import java.util.function.Function;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.message.ListOffsetsRequestData;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of one partition, each of whose requests must succeed within a second, retries included,
- * while the partition's {@linkplain ReplicaHealth own replicas} stay healthy. After they were hit,
- * it judges again from its first committed write, since recovery may take longer.
+ * A client each of whose requests must succeed within a second, retries included, while its
+ * partitions' {@linkplain ReplicaHealth own replicas} stay healthy. After they were hit, it judges
+ * again once each partition has committed a write, since recovery may take longer.
  */
 public final class Bystander {
-  /** Has one partition, and no other writer. */
+  /** Has one partition, to which only bystanders write. */
   public static final String TOPIC = "shore";
 
-  private static final String GROUP = "onlookers";
+  static final TopicPartition DATA = new TopicPartition(TOPIC, 0);
+  static final TopicPartition OFFSETS = new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, 0);
+
   private static final int LIMIT_MS = 1_000;
   private static final int TICK_MS = 100;
-  private static final int LIST_OFFSETS_VERSION = 7;
+
+  /** What a bystander uses. */
+  public enum Kind {
+    PARTITION(0),
+    GROUP(0),
+    SHARE_GROUP(1),
+    TRANSACTION(1);
+
+    /** The pause after a success, which keeps the kinds with many writes from slowing a run. */
+    private final int pauseTicks;
+
+    Kind(int pauseTicks) {
+      this.pauseTicks = pauseTicks;
+    }
+
+    public String word() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+  }
 
   /** Counts the requests that were judged. */
   public interface Listener {
-    void onJudged(boolean withoutLease);
+    /** {@code besideFault} means that another partition of a topic that it needs was unhealthy. */
+    void onJudged(Kind kind, boolean withoutLease, boolean besideFault);
   }
 
+  private final Kind kind;
   private final ClusterClient client;
   private final Violations violations;
   private final ReplicaHealth health;
   private final Listener listener;
+  private final BystanderScript script;
 
-  /** Sent in turn. The first needs a commit. */
-  private final List<ApiKeys> steps;
-
-  private ReplicaHealth.@Nullable Condition condition;
+  private List<Condition> condition = List.of(); // empty unless healthy
   private int conditions;
   private int writes;
   private int successes; // in this condition
+  private int pauseTicks;
   private long deadlineMs = Long.MAX_VALUE;
-  private long offset;
+  private String awaitedApi = "";
   private @Nullable ApiMessage rejection;
   private boolean inFlight;
   private boolean stopped;
 
   private Bystander(
       SimulatedCluster cluster,
-      String topic,
-      List<ApiKeys> steps,
+      Kind kind,
       ReplicaHealth health,
-      Listener listener) {
-    this.client = new ClusterClient(cluster, "bystander-" + topic, topic);
+      Listener listener,
+      Function<ClusterClient, BystanderScript> script) {
+    this.kind = kind;
+    this.client = new ClusterClient(cluster, "bystander-" + kind.word(), TOPIC);
     this.violations = cluster.violations;
-    this.steps = steps;
     this.health = health;
     this.listener = listener;
+    this.script = script.apply(client);
     client.execute(this::tick);
   }
 
@@ -74,23 +96,49 @@ public final class Bystander {
     return List.of(
         new Bystander(
             cluster,
-            TOPIC,
-            List.of(ApiKeys.PRODUCE, ApiKeys.LIST_OFFSETS, ApiKeys.FETCH),
+            Kind.PARTITION,
             health,
-            listener),
+            listener,
+            client ->
+                new PartitionScript(
+                    client, DATA, ApiKeys.PRODUCE, ApiKeys.LIST_OFFSETS, ApiKeys.FETCH)),
         new Bystander(
             cluster,
-            Topic.GROUP_METADATA_TOPIC_NAME,
-            List.of(ApiKeys.OFFSET_COMMIT, ApiKeys.OFFSET_FETCH),
+            Kind.GROUP,
             health,
-            listener));
+            listener,
+            client ->
+                new PartitionScript(client, OFFSETS, ApiKeys.OFFSET_COMMIT, ApiKeys.OFFSET_FETCH)));
   }
 
-  public String topic() {
-    return client.topic();
+  /** Adds a share consumer to those of {@link #start}, whose records it also consumes. */
+  public static Bystander startShareGroup(
+      SimulatedCluster cluster, ReplicaHealth health, Listener listener) {
+    return new Bystander(
+        cluster, Kind.SHARE_GROUP, health, listener, client -> new ShareScript(client, health));
   }
 
-  /** The number of committed writes, judged or not. */
+  /** Starts a transactional producer, which waits for the transaction state topic to exist. */
+  public static Bystander startTransactions(
+      SimulatedCluster cluster, ReplicaHealth health, Listener listener, boolean version2) {
+    return new Bystander(
+        cluster,
+        Kind.TRANSACTION,
+        health,
+        listener,
+        client -> new TransactionScript(client, health, version2));
+  }
+
+  public String name() {
+    return client.name();
+  }
+
+  /** The partitions without which it cannot advance. */
+  public List<TopicPartition> partitions() {
+    return script.partitions();
+  }
+
+  /** The number of committed writes, acknowledgements or transactions, judged or not. */
   public int writes() {
     return writes;
   }
@@ -104,85 +152,85 @@ public final class Bystander {
       return;
     }
     client.after(TICK_MS, this::tick);
-    ReplicaHealth.Condition now = health.of(client.topic());
-    if (!Objects.equals(now, condition)) {
-      startOver(now);
-    } else if (now != null && violations.nowMs() >= deadlineMs) {
+    List<Condition> now = health.of(partitions());
+    if (!now.equals(condition)) {
+      condition = now;
+      startOver();
+    } else if (violations.nowMs() >= deadlineMs) {
       violations.add(
           Invariant.BYSTANDER_SERVED,
-          "%s-0 has healthy replicas, but node %d (%s its lease) has served no %s for %d ms; %s; last response: %s"
+          "%s has healthy replicas, but was served no %s for %d ms; %s; last response: %s"
               .formatted(
-                  client.topic(),
-                  now.leader(),
-                  health.holdsLease(now.leader()) ? "with" : "without",
-                  step().name,
+                  name(),
+                  awaitedApi,
                   LIMIT_MS,
-                  now.describeLeader(),
+                  now.stream().map(this::describe).toList(),
                   rejection));
-      startOver(now);
+      startOver();
     }
-    int leader = health.leaderOf(client.topic());
-    if (leader >= 0 && !inFlight) {
-      send(leader);
+    if (pauseTicks > 0) {
+      pauseTicks--;
+    } else if (!inFlight) {
+      send(script.next(successes));
     }
   }
 
-  private void startOver(ReplicaHealth.@Nullable Condition now) {
-    condition = now;
+  private String describe(Condition one) {
+    return "%s on node %d (%s its lease): %s"
+        .formatted(
+            one.partition(),
+            one.leader(),
+            health.holdsLease(one.leader()) ? "with" : "without",
+            one.describeLeader());
+  }
+
+  private void startOver() {
     conditions++;
     successes = 0;
     deadlineMs = Long.MAX_VALUE;
   }
 
-  private ApiKeys step() {
-    return steps.get(successes % steps.size());
+  private boolean isJudging() {
+    return successes >= script.successesToRecover();
   }
 
-  private void send(int leader) {
-    if (successes > 0) {
-      deadlineMs = Math.min(deadlineMs, violations.nowMs() + LIMIT_MS);
+  private void send(Step step) {
+    int leader = health.leaderOf(step.partition());
+    if (leader < 0) {
+      return;
+    }
+    Call call = step.call();
+    if (isJudging() && deadlineMs == Long.MAX_VALUE) {
+      deadlineMs = violations.nowMs() + LIMIT_MS;
+      awaitedApi = call.api().name;
     }
     int sentIn = conditions;
     inFlight = true;
-    Call call = request();
     client.call(
-        leader,
-        call.api(),
-        call.version(),
-        call.data(),
-        response -> {
-          inFlight = false;
-          if (ResponseErrors.any(response)) {
-            rejection = response;
-            return;
-          }
-          writes += call.api() == steps.get(0) ? 1 : 0;
-          if (condition != null && sentIn == conditions) {
-            if (successes++ > 0) {
-              listener.onJudged(!client.wasSentUnderLease());
-            }
-            offset = Math.max(offset, Requests.producedAt(response));
-            deadlineMs = Long.MAX_VALUE;
-            rejection = null;
-          }
-        });
+        leader, call.api(), call.version(), call.data(), response -> onResponse(sentIn, response));
   }
 
-  private Call request() {
-    return switch (step()) {
-      case PRODUCE ->
-          new Call(Requests.PRODUCE_VERSION, Requests.produce(client, 0, Requests.ACKS_ALL, "k"));
-      case LIST_OFFSETS -> new Call(LIST_OFFSETS_VERSION, latestOffset());
-      case FETCH -> new Call(PartitionFetch.VERSION, PartitionFetch.request(TOPIC, 0, offset));
-      case OFFSET_COMMIT -> new Call(Requests.COMMIT_VERSION, Requests.commit(GROUP, TOPIC, 0, 0));
-      default -> new TransactionRequests(GROUP, TOPIC, false).fetchStableOffset(GROUP, 0);
-    };
-  }
-
-  private static ListOffsetsRequestData latestOffset() {
-    var latest = new ListOffsetsPartition().setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP);
-    return new ListOffsetsRequestData()
-        .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
-        .setTopics(List.of(new ListOffsetsTopic().setName(TOPIC).setPartitions(List.of(latest))));
+  private void onResponse(int sentIn, @Nullable ApiMessage response) {
+    inFlight = false;
+    Result result = script.onResponse(response);
+    if (result == Result.RETRY) {
+      rejection = response;
+      return;
+    }
+    pauseTicks = kind.pauseTicks;
+    writes += result == Result.COMMITTED ? 1 : 0;
+    if (result == Result.SETUP) {
+      startOver();
+    } else if (!condition.isEmpty() && sentIn == conditions) {
+      if (isJudging()) {
+        listener.onJudged(
+            kind,
+            !client.wasSentUnderLease(),
+            partitions().stream().anyMatch(health::hasUnhealthySibling));
+      }
+      successes++;
+      deadlineMs = Long.MAX_VALUE;
+      rejection = null;
+    }
   }
 }

@@ -12,6 +12,7 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
@@ -60,7 +61,7 @@ public final class DrawnProducer {
   private final Options options;
   private final Violations violations;
   private int requests;
-  private int acknowledged;
+  private final int[] acknowledged;
   private boolean isQuiesced;
   private boolean isFinishing;
   private int successesInARow;
@@ -85,6 +86,7 @@ public final class DrawnProducer {
     this.client = new ClusterClient(cluster, "to-" + topic, topic);
     this.randomness = client.randomness();
     this.partitions = partitions;
+    this.acknowledged = new int[partitions];
     this.options = options;
     this.violations = violations;
     client.execute(this::next);
@@ -95,9 +97,9 @@ public final class DrawnProducer {
     isQuiesced = true;
   }
 
-  /** How many {@code acks=all} requests have succeeded for all their partitions. */
-  public int acknowledged() {
-    return acknowledged;
+  /** How many {@code acks=all} requests have succeeded for a partition. */
+  public int acknowledged(int partition) {
+    return acknowledged[partition];
   }
 
   /** Stops after a series of successes. */
@@ -165,10 +167,19 @@ public final class DrawnProducer {
                 Invariant.WRONG_ERROR, "%s for the invalid %s".formatted(response, request));
           }
           boolean hasFailed = ResponseErrors.any(response);
-          acknowledged += !hasFailed && request.acks() == Requests.ACKS_ALL ? 1 : 0;
+          if (request.acks() == Requests.ACKS_ALL
+              && response instanceof ProduceResponseData produced) {
+            countAcknowledged(produced);
+          }
           successesInARow = isFinishing && !hasFailed ? successesInARow + 1 : 0;
           scheduleNext(hasFailed);
         });
+  }
+
+  private void countAcknowledged(ProduceResponseData response) {
+    for (var one : response.responses().iterator().next().partitionResponses()) {
+      acknowledged[one.index()] += one.errorCode() == Errors.NONE.code() ? 1 : 0;
+    }
   }
 
   private MemoryRecords batch(int version) {

@@ -1,9 +1,13 @@
 package dev.tidemark.sim.load;
 
 import dev.tidemark.sim.SimulatedCluster;
+import dev.tidemark.sim.check.ReplicaHealth;
 import dev.tidemark.sim.check.TransactionHistory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
 /** The transactional clients of a simulation. They start when this is constructed. */
@@ -58,6 +62,25 @@ public final class TransactionWorkload {
     if (pruner != null) {
       pruner.stop();
     }
+  }
+
+  /**
+   * What each writer needs: its own state partition, and every data partition, since it draws them
+   * and cannot go on before each has its marker.
+   */
+  public List<Supplier<List<TopicPartition>>> needsOfCommits(ReplicaHealth health) {
+    return writers.stream()
+        .<Supplier<List<TopicPartition>>>map(writer -> () -> needsOf(writer, health))
+        .toList();
+  }
+
+  private static List<TopicPartition> needsOf(TransactionalWriter writer, ReplicaHealth health) {
+    List<TopicPartition> needs = new ArrayList<>();
+    needs.add(health.partitionFor(Topic.TRANSACTION_STATE_TOPIC_NAME, writer.id()));
+    for (int i = 0; i < TransactionHistory.PARTITIONS; i++) {
+      needs.add(new TopicPartition(TransactionHistory.TOPIC, i));
+    }
+    return needs;
   }
 
   /** Lets the writers finish. */

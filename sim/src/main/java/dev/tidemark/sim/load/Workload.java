@@ -7,6 +7,10 @@ import dev.tidemark.sim.check.PartitionHistory;
 import dev.tidemark.sim.check.ReadChecks;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 
 /** The clients of a simulation's main topic. They start when this is constructed. */
 public final class Workload {
@@ -26,6 +30,8 @@ public final class Workload {
   private static final int AHEAD_MS = 40 * 60_000;
 
   private final SimulatedCluster cluster;
+  private final String topic;
+  private final int partitions;
   private final List<Writer> writers = new ArrayList<>();
   private final List<AtMostOnceWriter> atMostOnceWriters = new ArrayList<>();
   private final Reader reader;
@@ -47,6 +53,8 @@ public final class Workload {
       ReadChecks reads,
       int recordsPerSecond) {
     this.cluster = cluster;
+    this.topic = topic;
+    this.partitions = histories.size();
     for (String name : List.of("a", "b")) {
       writers.add(new Writer(cluster, name, topic, histories, (recordsPerSecond + 1) / 2));
       new GroupMember(cluster, "member" + name, topic, group);
@@ -94,6 +102,23 @@ public final class Workload {
   public void abandonOnePartition() {
     writers.forEach(writer -> writer.abandon(ABANDONED_PARTITION));
     atMostOnceWriters.forEach(writer -> writer.abandon(ABANDONED_PARTITION));
+  }
+
+  /** For each idempotent writer and each partition that it never abandons, what a write needs. */
+  public List<Supplier<List<TopicPartition>>> needsOfWrites() {
+    List<Supplier<List<TopicPartition>>> all = new ArrayList<>();
+    for (Writer writer : writers) {
+      IntStream.range(0, partitions)
+          .filter(index -> index != ABANDONED_PARTITION)
+          .forEach(index -> all.add(() -> needsOf(writer, index)));
+    }
+    return all;
+  }
+
+  private List<TopicPartition> needsOf(Writer writer, int partition) {
+    return Stream.concat(Stream.of(partition), writer.awaitedPartitions().stream())
+        .map(index -> new TopicPartition(topic, index))
+        .toList();
   }
 
   /** Stops all clients that change the log, except the idempotent writers. */

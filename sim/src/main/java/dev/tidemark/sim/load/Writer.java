@@ -156,6 +156,14 @@ public final class Writer {
     }
   }
 
+  /** The partitions whose unacknowledged batches keep it from going on with a new producer id. */
+  List<Integer> awaitedPartitions() {
+    return partitions.stream()
+        .filter(state -> batchesLeft == 0 && !state.batches.isEmpty())
+        .map(state -> state.partition)
+        .toList();
+  }
+
   /** Stops creating batches for a partition. */
   public void abandon(int partition) {
     abandonedPartition = partition;
