@@ -11,6 +11,8 @@ import dev.tidemark.replica.FollowerProof;
 import dev.tidemark.replica.PartitionLeader;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Compares a range of a leader's log with one follower's, in windows from the newest offsets to the
@@ -19,13 +21,18 @@ import org.jspecify.annotations.Nullable;
  * further until both replicas have applied it. Runs once, on the leader's shard.
  */
 final class Comparison {
+  private static final Logger LOG = LoggerFactory.getLogger(Comparison.class);
+
   private static final int MAX_ATTEMPTS = 6;
   private static final long INITIAL_BACKOFF_MS = 10;
 
   private static final long MAX_POLL_MS = 5_000;
 
-  /** The longest that a comparison delays the next compaction mark. */
-  static final long MAX_HOLD_MS = 600_000;
+  /** The longest that waiting or narrowing delays the next compaction mark. */
+  private static final long MAX_HOLD_MS = 120_000;
+
+  /** A stalled cleaner delays the others for at most this fraction of the time. */
+  private static final int HELD_FRACTION = 10;
 
   sealed interface Outcome {}
 
@@ -176,13 +183,24 @@ final class Comparison {
   }
 
   private void awaitCleaners(DigestQuery query, Runnable requery) {
-    long waitedMs = shard.clock().monotonicMs() - heldSinceMs;
-    if (waitedMs < (isKnownToDiffer ? MAX_HOLD_MS : patienceMs)) {
+    long nowMs = shard.clock().monotonicMs();
+    long waitedMs = nowMs - heldSinceMs;
+    if (follower.awaitsCleaners(nowMs)
+        && waitedMs < (isKnownToDiffer ? FollowerAudit.Purpose.FULL.patienceMs : patienceMs)) {
       shard.timers().schedule(Math.min(MAX_POLL_MS, INITIAL_BACKOFF_MS + waitedMs / 2), requery);
-    } else {
-      patienceMs = 0;
-      skipTo(query.startOffset());
+      return;
     }
+    if (follower.awaitsCleaners(nowMs) && waitedMs >= FollowerAudit.Purpose.RECENT.patienceMs) {
+      follower.skipCleanersUntil(nowMs + HELD_FRACTION * Math.min(waitedMs, MAX_HOLD_MS));
+      LOG.warn(
+          "[Partition {}] The compacted records of broker {} are not compared, because its log cleaner or this one has not reached offset {} in {} s. If this repeats, check log.cleaner.enable and log.cleaner.io.max.bytes.per.second",
+          leader.log().id(),
+          follower.brokerId(),
+          query.compactedBelow(),
+          waitedMs / 1000);
+    }
+    patienceMs = 0;
+    skipTo(query.startOffset());
   }
 
   /** A known difference may be in the skipped range, and a match would erase it. */
@@ -222,6 +240,9 @@ final class Comparison {
    */
   private void narrow(DigestQuery query) {
     isNarrowing = true;
+    if (isHolding) {
+      follower.holdCompactionUntil(shard.clock().monotonicMs() + MAX_HOLD_MS);
+    }
     compare(
         query,
         () -> fail(Status.UNAVAILABLE, -1, -1),

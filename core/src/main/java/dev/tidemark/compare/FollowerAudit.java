@@ -42,7 +42,7 @@ final class FollowerAudit {
     /** Compares the range that either replica has not verified. */
     RECENT(60_000),
     /** Compares the whole log. */
-    FULL(Comparison.MAX_HOLD_MS);
+    FULL(600_000);
 
     /** How long it waits for the cleaners before it skips a compacted range. */
     final long patienceMs;

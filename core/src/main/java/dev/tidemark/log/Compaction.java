@@ -141,7 +141,8 @@ public final class Compaction {
         state.dir,
         state.config,
         progress,
-        Math.max(progress.cleanBelow(), state.logStartOffset),
+        // Not the log start offset, which differs between replicas and can go back in a crash.
+        Math.max(progress.cleanBelow(), state.segments.first().baseOffset()),
         sources,
         new LogReader(state)
             .abortedTransactions(state.segments.first().baseOffset(), state.logEndOffset),

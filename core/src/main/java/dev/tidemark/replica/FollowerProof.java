@@ -20,6 +20,7 @@ public final class FollowerProof {
   private long verifiedOffset = FollowerFetch.NOT_COMPARABLE;
   private long fullPassDueMs = Long.MIN_VALUE;
   private long differenceOffset;
+  private long cleanersSkippedUntilMs = Long.MIN_VALUE;
   private long compactionHeldUntilMs = Long.MIN_VALUE;
   private boolean awaitsDiscard;
   private boolean wasToldToDiscard;
@@ -85,6 +86,15 @@ public final class FollowerProof {
 
   public void releaseCompaction() {
     compactionHeldUntilMs = Long.MIN_VALUE;
+  }
+
+  /** Until then comparisons do not wait for the cleaners, since one has waited in vain. */
+  public void skipCleanersUntil(long monotonicMs) {
+    cleanersSkippedUntilMs = monotonicMs;
+  }
+
+  public boolean awaitsCleaners(long nowMs) {
+    return nowMs >= cleanersSkippedUntilMs;
   }
 
   boolean holdsCompaction(long nowMs) {

@@ -2,6 +2,7 @@ package dev.tidemark.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.virtual.FakeShard;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -29,12 +30,15 @@ class ProducerEvictionTest {
     PartitionLog quiet = withProducers(new LogFixture().open(), 10, 1);
     PartitionLog crowded = withProducers(fixture.open(), 100, 1);
     append(crowded, 0, 1, 1);
+    FakeShard shard = new FakeShard();
+    crowded.useBackground(shard);
 
     ProducerEviction.run(List.of(crowded, quiet), 40, Long.MAX_VALUE);
 
     assertThat(quiet.producers().count()).isEqualTo(10);
     List<ProducerEntry> kept = crowded.producers().entries();
     assertThat(kept).extracting(ProducerEntry::producerId).hasSize(20).contains(0L, 81L, 99L);
+    shard.runAll();
     PartitionLog recovered = fixture.openAfterKill(0);
     assertThat(recovered.producers().entries()).isEqualTo(kept);
     assertThat(append(recovered, 0, 1, 1).baseOffset()).as("a retry").isEqualTo(100);

@@ -62,7 +62,10 @@ class DeletedKeysTest {
   @Test
   void afterACopyFromTwoLeadersOfWhichOneHasRemovedTheTombstone() throws Exception {
     cluster = new ClusterDriver(1, 3, Map.of("replica.fetch.max.bytes", "1"));
-    pauseCleaner(2);
+    assertThat(
+            cluster.configure(
+                ConfigResource.Type.BROKER, "2", "log.cleaner.io.max.bytes.per.second", "1"))
+        .isEqualTo(Errors.NONE);
     create(List.of(1, 2, 3));
     follower().hold(FetchHold.HELD);
     put(1, "deleted", "v");
@@ -86,10 +89,9 @@ class DeletedKeysTest {
   }
 
   @Test
-  void afterATruncationWhileTheCleanerWaitsForASync() throws Exception {
+  void afterATruncationOfCleanAndDirtySegments() throws Exception {
     cluster = new ClusterDriver(1, 2);
     create(List.of(1, 2));
-    pauseCleaner(2);
     stop(2);
     List.of("a", "b", "c", "d", "e").forEach(key -> put(1, key, "old"));
     rollAndCompact(1);
@@ -114,7 +116,7 @@ class DeletedKeysTest {
     cluster.runForMs(2_000);
 
     setCleanerBackoff(1, 1_000);
-    cluster.await(log(1)::isFlushing);
+
     follower.hold(FetchHold.NONE);
     cluster.runForMs(25_000);
     rollAndCompact(2);
@@ -126,7 +128,6 @@ class DeletedKeysTest {
   @Test
   void afterACopyThatReplacesALogThatWasLostWithItsCheckpoint() throws Exception {
     cluster = new ClusterDriver(1, 2);
-    pauseCleaner(2);
     create(List.of(2, 1));
     put(2, "deleted", "v");
     put(2, "deleted", null);
@@ -216,27 +217,27 @@ class DeletedKeysTest {
     cluster.configure(ConfigResource.Type.TOPIC, "t", "min.cleanable.dirty.ratio", "0");
     put(1, "early", null);
     rollAndCompact(1);
-    pauseCleaner(3);
     put(1, "large", "v".repeat(LARGE_BYTES));
     put(1, "deleted", "v");
-    rollAndCompact(1);
-    follower().hold(FetchHold.HELD);
-    put(1, "deleted", null);
-    rollAndCompact(1);
-    rollAndCompact(1);
-
+    timestampMs += 100_000;
+    put(1, "roll", "v");
+    cluster.await(() -> log(3).compaction().loaded().mark().compactedBelow() == 4);
     DiskFaults disk = cluster.broker(3).machine().disk().faults();
     disk.syncCost(
         bytes -> {
           if (bytes > LARGE_BYTES) { // the log is copied again while the cleaned segment syncs
             disk.syncCost(later -> {});
+            follower().hold(FetchHold.HELD);
+            put(1, "deleted", null);
+            rollAndCompact(1);
+            rollAndCompact(1);
             follower().hold(FetchHold.NONE);
             cluster.await(() -> cluster.isr("t").size() == 3);
-            pauseCleaner(3);
           }
         });
-    setCleanerBackoff(3, 1_000);
     cluster.runForMs(15_000);
+    cluster.runForMs(15_000);
+    assertThat(follower().marks().purgeMark().endOffset()).isEqualTo(6);
     assertThat(cluster.isr("t")).hasSize(3);
 
     assertThat(ManifestFile.read(log(3).dir()).purged())

@@ -382,6 +382,10 @@ class DivergedReplicasTest {
     both.createMirror(TOPIC, configs);
     cluster = both.mirror;
     cluster.await(() -> THREE.stream().allMatch(id -> cluster.highWatermark(id, TOPIC) == 41));
+    cluster.runForMs(2_000);
+    cluster = both.source;
+    write(40); // so that a mark passes the point where the mirror caught up
+    cluster = both.mirror;
     forge(broker, 0);
 
     cluster.runForMs(6 * INTERVAL_MS);

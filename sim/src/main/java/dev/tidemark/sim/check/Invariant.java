@@ -9,6 +9,8 @@ public enum Invariant {
 
   /** Each in-sync replica starts each leader epoch where its first committed batch is. */
   EPOCH_STARTS,
+  /** A replica has no record that its manifest says was compacted away or purged. */
+  COMPACTION_MARK,
 
   /** An {@code acks=all} response names the offset at which its batch is committed. */
   ACKNOWLEDGED_IS_COMMITTED,

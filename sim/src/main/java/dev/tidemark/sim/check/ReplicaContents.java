@@ -3,6 +3,8 @@ package dev.tidemark.sim.check;
 import dev.tidemark.log.AbortedTxn;
 import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.manifest.CompactionMark;
+import dev.tidemark.log.manifest.CompactionState;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.virtual.NodeClock;
 import java.io.IOException;
@@ -18,6 +20,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.jspecify.annotations.Nullable;
 
 /** Compares one open replica's batches and derived state with the model. */
 final class ReplicaContents {
@@ -88,6 +91,7 @@ final class ReplicaContents {
     BatchSequence sequence = new BatchSequence(model, violations, this::name, start);
     Map<ByteBuffer, DecodedRecord> lastByKey = new LinkedHashMap<>();
     Map<TransactionSpan, Long> firstOffsets = new LinkedHashMap<>();
+    Set<ByteBuffer> cleanKeys = new HashSet<>();
     Set<TransactionSpan> withMarker = new HashSet<>();
     reader()
         .read(
@@ -101,6 +105,7 @@ final class ReplicaContents {
               } else if (span != null && hasRecords(batch)) {
                 firstOffsets.putIfAbsent(span, batch.baseOffset());
               }
+              checkCompacted(sequence, batch, span, cleanKeys);
               if (model.isCompacted()
                   && !batch.isControlBatch()
                   && (span == null || Boolean.TRUE.equals(span.commits))) {
@@ -134,6 +139,31 @@ final class ReplicaContents {
     // Until the renames have run, the files are those from before a compaction, unlike the index.
     if (!firstOffsets.isEmpty() && !log.hasPendingRenames()) {
       checkAbortedIndex(sequence, firstOffsets, highWatermark);
+    }
+  }
+
+  private void checkCompacted(
+      BatchSequence sequence,
+      RecordBatch batch,
+      @Nullable TransactionSpan span,
+      Set<ByteBuffer> cleanKeys) {
+    CompactionState state = log.manifest().loaded().compaction();
+    CompactionMark mark = state.mark();
+    // The broker drops a mark of other records when it next uses it.
+    if (batch.isControlBatch()
+        || batch.lastOffset() >= state.cleanBelow()
+        || !log.compaction().hasRecordsOf(mark)) {
+      return;
+    }
+    for (DecodedRecord record : DecodedRecord.of(batch)) {
+      if (record.key() == null
+          || !cleanKeys.add(record.key())
+          || (span != null && span.isAborted())
+          || (record.value() == null && record.offset() < state.purgedBelow())) {
+        sequence.add(
+            Invariant.COMPACTION_MARK,
+            "has %s at offset %d despite %s".formatted(record.keyText(), record.offset(), state));
+      }
     }
   }
 
