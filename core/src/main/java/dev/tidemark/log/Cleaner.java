@@ -78,13 +78,15 @@ public final class Cleaner {
   }
 
   private Progress stepOrThrow(int maxBytes) throws IOException {
-    manifest.commit();
     if (ready != null) {
+      manifest.commit(); // the purge
+
       return Progress.SEGMENT_READY;
     }
     if (!scanned) {
       scanned = !scan.step(maxBytes);
       if (scanned) {
+        manifest.commit(); // the mark
 
         groupSegments();
       }

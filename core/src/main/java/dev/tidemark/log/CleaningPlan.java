@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The input of a compaction pass: a snapshot of the log's state, taken on its shard.
  *
+ * @param purgedBelow the pass removes the tombstones below it
  * @param sources the segments that start below the mark
  * @param aborted the aborted transactions of the whole log, sorted by first offset
  * @param lastBatches each producer's last batch, by producer id
@@ -24,6 +25,7 @@ record CleaningPlan(
     Directory dir,
     LogConfig config,
     CompactionState before,
+    long purgedBelow,
     long firstDirtyOffset,
     List<Source> sources,
     List<AbortedTxn> aborted,
@@ -36,13 +38,6 @@ record CleaningPlan(
 
   long endOffset() {
     return before.mark().compactedBelow();
-  }
-
-  /**
-   * A tombstone goes only in a later pass than its values, so that no copy gets them without it.
-   */
-  long purgedBelow() {
-    return Math.min(before.mark().purgedBelow(), before.cleanBelow());
   }
 
   /** The aborted transactions whose markers are in the range, in marker order. */

@@ -22,6 +22,8 @@ public final class Compaction {
   public enum Need {
     /** The mark is applied. */
     NOTHING,
+    /** This replica compacted later than the leader, and its tombstones have not expired yet. */
+    TIME,
     /** The replica has not committed the records that the mark was decided on. */
     RECORDS,
     /** The mark is inside the active segment, since the leader's segments roll elsewhere. */
@@ -47,7 +49,12 @@ public final class Compaction {
     if (status.isClosedOrFailed() || marks.current().isApplied(state.logStartOffset)) {
       return Need.NOTHING;
     }
-    CompactionMark mark = marks.current().mark();
+    CompactionState progress = marks.current();
+    CompactionMark mark = progress.mark();
+    if (progress.cleanBelow() == mark.compactedBelow()
+        && purgeableBelow(progress) < mark.purgedBelow()) {
+      return Need.TIME;
+    }
     if (highWatermark < mark.horizon()
         || state.lastStableOffset(highWatermark) < mark.compactedBelow()) {
       return Need.RECORDS;
@@ -61,6 +68,14 @@ public final class Compaction {
             && state.flushes.recoveryPoint() >= state.segments.endOffset(last, state.logEndOffset)
             && IntStream.rangeClosed(0, last).noneMatch(i -> state.segments.get(i).isDirty());
     return isSynced ? Need.PASS : Need.FLUSH;
+  }
+
+  /**
+   * A tombstone outlasts its values on each replica, so that no consumer or copy gets only those.
+   */
+  private long purgeableBelow(CompactionState progress) {
+    return Math.min(
+        progress.mark().purgedBelow(), Math.min(progress.cleanBelow(), marks.expiredBelow()));
   }
 
   /** Starts the roll of a served log in the background, unless it must wait for a truncation. */
@@ -141,6 +156,7 @@ public final class Compaction {
         state.dir,
         state.config,
         progress,
+        purgeableBelow(progress),
         // Not the log start offset, which differs between replicas and can go back in a crash.
         Math.max(progress.cleanBelow(), state.segments.first().baseOffset()),
         sources,

@@ -77,6 +77,27 @@ public final class CompactionMarks {
     return true;
   }
 
+  /** Call before the log takes its next batches from a log in this state. */
+  public void follow(CompactionState source) throws IOException {
+    if (!current().equals(source)) {
+      state.manifest.apply(
+          state.segments.sizeInBytes() == 0
+              ? new LogEdit.StartCopy(source, state.clock.wallMs())
+              : new LogEdit.ContinueCopy(source, state.logEndOffset));
+    }
+  }
+
+  /**
+   * The offset below which this replica has kept the tombstones for {@code delete.retention.ms}.
+   */
+  long expiredBelow() {
+    return state
+        .manifest
+        .loaded()
+        .passes()
+        .expiredBelow(state.clock.expiryMs(), state.config.deleteRetentionMs());
+  }
+
   /** Ends the cleaner's backoff, since it has a mark to apply. */
   public void wakeCleaner() {
     activity.onCompactionDue();
@@ -104,12 +125,7 @@ public final class CompactionMarks {
   public void decide(DirtySection section, long lowestFetchOffset) {
     ReplicaManifest manifest = state.manifest.loaded();
     CompactionMark last = manifest.compaction().mark();
-    long expired =
-        Math.max(
-            last.purgedBelow(),
-            manifest
-                .passes()
-                .expiredBelow(state.clock.expiryMs(), state.config.deleteRetentionMs()));
+    long expired = Math.max(last.purgedBelow(), expiredBelow());
     boolean purges = lowestFetchOffset >= Math.max(expired, manifest.purged().endOffset());
     long endOffset = section.endOffsetExclusive();
     long horizon = section.highWatermark();

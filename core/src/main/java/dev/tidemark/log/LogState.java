@@ -76,7 +76,8 @@ final class LogState {
     this.manifest =
         shared != null
             ? shared
-            : new LogEditor(dir, () -> new LogEdit.Open(logEndOffset, this.config.compact()));
+            : new LogEditor(
+                dir, () -> new LogEdit.Open(logEndOffset, this.config.compact(), clock.wallMs()));
     this.unsynced = new UnsyncedFiles(this.dir);
     this.snapshots = new ProducerSnapshots(this.dir, unsynced);
     this.producers = new ProducerState(id);

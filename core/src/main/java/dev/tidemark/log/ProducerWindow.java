@@ -143,7 +143,8 @@ final class ProducerWindow {
     consecutiveRecords += delta + 1L;
     push(new Batch(batch.lastSequence(), lastOffset, delta, batch.maxTimestampMs()));
     lastTimestampMs = batch.maxTimestampMs();
-    if (batch.isTransactional() && txnFirstOffset < 0) {
+    // Only compaction empties a batch, after its transaction has ended. Its marker may be gone.
+    if (batch.isTransactional() && txnFirstOffset < 0 && batch.recordCount() > 0) {
       txnFirstOffset = lastOffset - delta;
     }
   }

@@ -9,6 +9,7 @@ import dev.tidemark.log.Compaction;
 import dev.tidemark.log.DirtySection;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.manifest.LogEditor;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.MetadataView;
@@ -94,7 +95,27 @@ public final class LogCleaner {
   public void start() {
     isEnabled = config.enabled();
     partitions.activeLogs().setCleanerWakeup(this::wake);
-    scheduleNext(config.backoffMs());
+    List<LogEditor> manifests = new ArrayList<>();
+    partitions.visitReplicas(
+        replica -> {
+          if (mayBeCompacted(replica.log())) {
+            manifests.add(replica.log().manifest());
+          }
+        });
+    shard
+        .background()
+        .run(
+            QUEUE,
+            () -> load(manifests),
+            Reply.whenDone(failure -> scheduleNext(config.backoffMs())));
+  }
+
+  /** Spares the first visit these reads, which reports any failure. Blocks. */
+  private static List<LogEditor> load(List<LogEditor> manifests) throws IOException {
+    for (LogEditor manifest : manifests) {
+      manifest.current();
+    }
+    return manifests;
   }
 
   private void wake() {
@@ -198,11 +219,12 @@ public final class LogCleaner {
         return true;
       }
       Candidate candidate = candidate(replica);
+      boolean isDone = need == Compaction.Need.NOTHING || need == Compaction.Need.TIME;
       // A leader's cleaner that keeps failing must not stop those of its followers.
-      boolean isFree = need == Compaction.Need.NOTHING || quarantined.containsKey(log.id());
+      boolean isFree = isDone || quarantined.containsKey(log.id());
       if (candidate != null && isFree && decides(replica.role())) {
         due.add(candidate);
-      } else if (need != Compaction.Need.NOTHING) {
+      } else if (!isDone) {
         marked.add(replica);
       }
       return candidate != null || need != Compaction.Need.NOTHING || changesWithTime(log);
@@ -319,7 +341,7 @@ public final class LogCleaner {
     try {
       Compaction.Need need = passes.need(replica.highWatermark());
       switch (need) {
-        case NOTHING, RECORDS -> scheduleNext(config.backoffMs());
+        case NOTHING, TIME, RECORDS -> scheduleNext(config.backoffMs());
         case ROLL, FLUSH -> {
           if (need == Compaction.Need.ROLL) {
             passes.startRoll();

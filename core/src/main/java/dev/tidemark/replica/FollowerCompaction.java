@@ -38,6 +38,13 @@ record FollowerCompaction(PartitionFollower follower, FollowerTruncation truncat
     if (notice != null
         && notice.isMarkLost()
         && requested.mark().equals(before.compaction().mark())) {
+      if (log.sizeInBytes() > 0 && log.logEndOffset() < requested.mark().compactedBelow()) {
+        LOG.warn(
+            "[Partition {}] This copy was compacted in favor of records that broker {} lacks. Copying the log again from the start",
+            log.id(),
+            follower.leaderId());
+        return copyAgain(response.logStartOffset());
+      }
       log.compaction().dropMark();
     }
     CompactionState source = notice == null ? withoutNotice(response) : notice.leader();
@@ -50,13 +57,7 @@ record FollowerCompaction(PartitionFollower follower, FollowerTruncation truncat
       return onMissedPurge(Objects.requireNonNull(purged), response.logStartOffset());
     }
     boolean unused = follower.marks().takeEmptied();
-    if (!log.compaction().current().equals(source)) {
-      log.manifest()
-          .apply(
-              log.sizeInBytes() == 0
-                  ? new LogEdit.StartCopy(source)
-                  : new LogEdit.ContinueCopy(source, log.logEndOffset()));
-    }
+    log.compaction().follow(source);
     if (!next.equals(before.purged())) {
       log.manifest().apply(new LogEdit.AdoptPurge(next));
     }
@@ -94,7 +95,9 @@ record FollowerCompaction(PartitionFollower follower, FollowerTruncation truncat
 
   /** A follower that keeps up fetches no compacted batch, and so never waits for its manifest. */
   private @Nullable FollowerStep onEdited(ReplicaManifest before, ReplicaManifest after) {
-    if (before.equals(after)) {
+    if (before.equals(after)
+        || (before.purged().equals(after.purged())
+            && before.compaction().hasSameRemovals(after.compaction()))) {
       return null;
     }
     CompactionMark old = before.compaction().mark();
@@ -120,20 +123,23 @@ record FollowerCompaction(PartitionFollower follower, FollowerTruncation truncat
     if (purged.isCounted()) {
       follower.context().repairs().withdraw(follower.log().id(), follower.leaderEpoch());
       return FollowerStep.BACK_OFF;
+    }
+    Probe.FOLLOWER_MISSED_PURGE.reached();
+    LOG.warn(
+        "[Partition {}] The log ends at {}, but broker {} has removed tombstones or transaction markers up to {}. Copying the log again from the start",
+        follower.log().id(),
+        follower.log().logEndOffset(),
+        follower.leaderId(),
+        purged.mark().endOffset());
+    return copyAgain(leaderStartOffset);
+  }
+
+  private FollowerStep copyAgain(long leaderStartOffset) throws IOException {
+    if (follower.marks().differs()) {
+      // Saves the log as a lost tail, since it may be the only correct copy.
+      truncation.truncateTo(follower.log().logStartOffset());
     } else {
-      Probe.FOLLOWER_MISSED_PURGE.reached();
-      LOG.warn(
-          "[Partition {}] The log ends at {}, but broker {} has removed tombstones or transaction markers up to {}. Copying the log again from the start",
-          follower.log().id(),
-          follower.log().logEndOffset(),
-          follower.leaderId(),
-          purged.mark().endOffset());
-      if (follower.marks().differs()) {
-        // Saves the log as a lost tail, since it may be the only correct copy.
-        truncation.truncateTo(follower.log().logStartOffset());
-      } else {
-        follower.afterSourceCheck(() -> truncation.truncateFullyAndStartAt(leaderStartOffset));
-      }
+      follower.afterSourceCheck(() -> truncation.truncateFullyAndStartAt(leaderStartOffset));
     }
     return follower.step();
   }

@@ -30,6 +30,12 @@ public record LeaderCompaction(PartitionLeader leader) {
     }
   }
 
+  /** Whether the follower is about to empty its log, so that its fetch offset must not count. */
+  boolean mustStartOver(FollowerFetch fetch) {
+    return fetch.fetchOffset() < fetch.mark().compactedBelow()
+        && !marks().hasRecordsOf(fetch.mark());
+  }
+
   void onFetch(FollowerFetch fetch) {
     try {
       if (fetch.mark().horizon() > 0 && marks().adopt(fetch.mark())) {

@@ -544,7 +544,7 @@ public final class PartitionLeader extends PartitionReplica {
       if (loss != null) {
         loss.onFetch(fetch.replicaId(), fetch.fetchOffset(), diverging);
       }
-      if (diverging == null) {
+      if (diverging == null && !compaction().mustStartOver(fetch)) {
         updateFollower(follower, fetch);
       } else {
         follower.onMismatch();

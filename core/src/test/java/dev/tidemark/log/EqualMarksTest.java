@@ -134,6 +134,7 @@ class EqualMarksTest {
     for (int steps = 0; !log.compaction().current().isApplied(0); steps++) {
       assertThat(steps).isLessThan(500);
       switch (log.compaction().passes().need(log.logEndOffset())) {
+        case TIME -> clock.advanceMs(500);
         case ROLL -> roll(log);
         case FLUSH -> log.flushAndWait();
         case PASS -> Passes.run(log, new CleanerBounds(24L * (4 << random.nextInt(6)), 0.9, 256));

@@ -564,4 +564,17 @@ class LogCompactionTest {
       }
     }
   }
+
+  /** A copy may get this header from one leader, after another has removed it with its marker. */
+  @Test
+  void theEmptyHeaderOfACompactedTransactionDoesNotOpenIt() throws Exception {
+    inTransaction(7, 0, "a", "aborted");
+    end(7, false);
+    compact();
+    PartitionLog copy = new LogFixture().open();
+
+    copy.appendReplicated(log.read(0, 1, true, 1).copyAndRelease(1 << 10));
+
+    assertThat(copy.lastStableOffset(1)).isOne();
+  }
 }

@@ -16,7 +16,8 @@ final class Passes {
     if (section != null) {
       log.compaction().decide(section, highWatermark);
     }
-    return log.compaction().passes().need(highWatermark) != Compaction.Need.NOTHING;
+    Compaction.Need need = log.compaction().passes().need(highWatermark);
+    return need != Compaction.Need.NOTHING && need != Compaction.Need.TIME;
   }
 
   static Cleaner start(PartitionLog log) throws IOException {

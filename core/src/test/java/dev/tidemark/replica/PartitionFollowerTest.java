@@ -7,6 +7,8 @@ import dev.tidemark.log.Batches;
 import dev.tidemark.log.EpochEnd;
 import dev.tidemark.log.EpochStart;
 import dev.tidemark.log.LogConfig;
+import dev.tidemark.log.manifest.CompactionMark;
+import dev.tidemark.log.manifest.LogEdit;
 import dev.tidemark.virtual.DiskFaults;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -509,5 +511,19 @@ class PartitionFollowerTest {
     }
     assertThat(follower.onFetchResponse(follower.position(), records(1, batch(2, 3, "c"))))
         .isEqualTo(FollowerStep.BACK_OFF);
+  }
+
+  @Test
+  void aCopyDoesNotWaitForItsManifestAtEachResponseOfALeaderWithoutMarks() throws Exception {
+    ReplicaCluster cluster = withOneRecordEverywhere();
+    PartitionFollower follower = cluster.follower(2);
+    follower.log().updateConfig(follower.log().config().withCompact(true));
+    follower.log().manifest().apply(new LogEdit.RaiseMark(new CompactionMark(50, 0, 0, 50, 0)));
+
+    for (int offset = 1; offset < 4; offset++) {
+      follower.onFetchResponse(follower.position(), records(60 + offset, batch(offset, 0, "v")));
+    }
+
+    assertThat(cluster.end(2)).isEqualTo(4);
   }
 }

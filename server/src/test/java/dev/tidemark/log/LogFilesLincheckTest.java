@@ -121,7 +121,7 @@ class LogFilesLincheckTest {
     explore(
         () -> {
           Directory partition = new VirtualDisk(1).root();
-          LogEditor editor = new LogEditor(partition, () -> new LogEdit.Open(0, false));
+          LogEditor editor = new LogEditor(partition, () -> new LogEdit.Open(0, false, 0));
           editor.startEmpty();
           inParallel(
               () -> editor.expectEnd(7),

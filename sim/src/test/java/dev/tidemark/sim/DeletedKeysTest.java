@@ -77,9 +77,7 @@ class DeletedKeysTest {
     fetchOnce();
     assertThat(follower().marks().purgeMark().endOffset()).isEqualTo(2);
     elect(List.of(2, 1, 3));
-    for (int fetch = 0; fetch < 5 && cluster.endOffset(3, "t") == 0; fetch++) {
-      fetchOnce();
-    }
+    fetchFirstBatch();
     assertThat(liveKeys(3)).containsExactly("deleted");
     elect(List.of(1, 2, 3));
     follower().hold(FetchHold.NONE);
@@ -186,9 +184,7 @@ class DeletedKeysTest {
     }
     rollAndCompact(1);
     rollAndCompact(1);
-    for (int fetch = 0; fetch < 5 && cluster.endOffset(3, "t") == 0; fetch++) {
-      fetchOnce();
-    }
+    fetchFirstBatch();
     stop(2);
     stop(1);
     cluster.await(() -> cluster.leads(3, "t")); // an unclean election
@@ -350,5 +346,63 @@ class DeletedKeysTest {
 
     assertThat(liveKeys(1)).containsExactly("precious", "roll", "second", "third");
     assertThat(liveKeys(2)).containsExactly("precious", "roll", "second", "third");
+  }
+
+  @Test
+  void aCopyStartsOverIfTheRecordsThatItsSourceWasCompactedWithAreLost() throws Exception {
+    cluster = new ClusterDriver(1, 3, Map.of("replica.fetch.max.bytes", "1"));
+    create(List.of(1, 2, 3));
+    follower().hold(FetchHold.HELD);
+    List.of("k", "a", "b").forEach(key -> put(1, key, "old"));
+    stop(2);
+    put(1, "k", "new");
+    rollAndCompact(1);
+    fetchFirstBatch();
+    stop(3);
+    stop(1);
+    cluster.broker(2).start(); // an unclean election
+    cluster.await(() -> cluster.leads(2, "t"));
+    cluster.broker(3).start();
+    cluster.await(() -> cluster.isr("t").contains(3));
+
+    assertThat(liveKeys(3)).containsExactly("a", "b", "k");
+  }
+
+  /** A consumer that has just read the value there must still find the tombstone. */
+  @Test
+  void aReplicaThatCompactsLateKeepsTheTombstoneForItsRetention() throws Exception {
+    cluster = new ClusterDriver(1, 2);
+    create(List.of(1, 2));
+    put(1, "deleted", "v");
+    put(1, "deleted", null);
+    stop(2);
+    rollAndCompact(1);
+    rollAndCompact(1);
+    cluster.broker(2).start();
+    cluster.await(() -> cluster.role(2, "t") != null && log(2).compaction().cleanEndOffset() > 0);
+    long compactedMs = cluster.nowMs();
+
+    cluster.await(() -> log(2).manifest().loaded().purged().endOffset() > 0);
+
+    assertThat(cluster.nowMs() - compactedMs).isGreaterThanOrEqualTo(10_000);
+  }
+
+  @Test
+  void aCopyThatLeadsRemovesExpiredTombstonesInItsFirstPass() throws Exception {
+    cluster = new ClusterDriver(1, 2);
+    create(List.of(1));
+    put(1, "deleted", null);
+    rollAndCompact(1);
+    cluster.reassign("t", List.of(2));
+    cluster.runForMs(20_000);
+    rollAndCompact(2);
+
+    assertThat(log(2).manifest().loaded().purged().endOffset()).isOne();
+  }
+
+  private void fetchFirstBatch() {
+    for (int fetch = 0; fetch < 5 && cluster.endOffset(3, "t") == 0; fetch++) {
+      fetchOnce();
+    }
   }
 }

@@ -131,7 +131,7 @@ class LeaderCompactionTest {
         cluster.runForMs(random.nextInt(200));
       }
       rejoin(absent);
-      cluster.runForMs(4_000);
+      cluster.runForMs(6_000);
       assertEqualReplicas();
     }
     assertThat(markOf(1).purgedBelow()).isPositive();

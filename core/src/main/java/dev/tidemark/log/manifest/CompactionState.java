@@ -53,6 +53,11 @@ public record CompactionState(
             : unmarkedBelow);
   }
 
+  /** Whether the states differ in nothing but what comparisons skip. */
+  public boolean hasSameRemovals(CompactionState other) {
+    return withUnmarked(Long.MAX_VALUE).equals(other.withUnmarked(Long.MAX_VALUE));
+  }
+
   CompactionState withMark(CompactionMark next) {
     return new CompactionState(next, cleanBelow, purgedBelow, spentBelow, unmarkedBelow);
   }

@@ -5,7 +5,7 @@ public sealed interface LogEdit {
   ReplicaManifest applyTo(ReplicaManifest old);
 
   /** Completes a rebuilt manifest with the worst that its log allows. */
-  record Open(long logEndOffset, boolean isCompacted) implements LogEdit {
+  record Open(long logEndOffset, boolean isCompacted, long nowMs) implements LogEdit {
     @Override
     public ReplicaManifest applyTo(ReplicaManifest old) {
       if (!old.isRebuilt()) {
@@ -14,6 +14,7 @@ public sealed interface LogEdit {
       long unknownBelow = isCompacted ? logEndOffset : old.compaction().unmarkedBelow();
       ReplicaManifest opened =
           old.withRebuilt(false)
+              .withPasses(PassTimes.startingWith(old.compaction(), nowMs))
               .withCompaction(old.compaction().withUnmarked(unknownBelow))
               .withPurged(
                   old.purged().equals(PurgeMark.UNKNOWN)
@@ -95,15 +96,15 @@ public sealed interface LogEdit {
       return old.withCompaction(state)
           .withPasses(
               old.passes()
-                  .with(new PassTimes.Pass(state.cleanBelow(), nowMs), state.mark().purgedBelow()));
+                  .with(new PassTimes.Pass(state.cleanBelow(), nowMs), state.purgedBelow()));
     }
   }
 
   /** An empty log starts to copy another. */
-  record StartCopy(CompactionState source) implements LogEdit {
+  record StartCopy(CompactionState source, long nowMs) implements LogEdit {
     @Override
     public ReplicaManifest applyTo(ReplicaManifest old) {
-      return old.withCompaction(source).withPasses(PassTimes.NONE);
+      return old.withCompaction(source).withPasses(PassTimes.startingWith(source, nowMs));
     }
   }
 

@@ -18,6 +18,11 @@ public record PassTimes(List<Pass> passes) {
   /** A pass that ended at {@code wallMs}. */
   public record Pass(long endOffset, long wallMs) {}
 
+  /** The times of a log that was already compacted when this replica got it. */
+  static PassTimes startingWith(CompactionState state, long nowMs) {
+    return NONE.with(new Pass(state.cleanBelow(), nowMs), state.purgedBelow());
+  }
+
   /** The offset below which tombstones were compacted at least {@code retentionMs} ago. */
   public long expiredBelow(long nowMs, long retentionMs) {
     return passes.stream()

@@ -15,7 +15,7 @@ class ManifestFileTest {
   private final Directory dir = disk.root();
 
   private LogEditor open(boolean isCompacted) throws IOException {
-    LogEditor editor = new LogEditor(dir, () -> new LogEdit.Open(100, isCompacted));
+    LogEditor editor = new LogEditor(dir, () -> new LogEdit.Open(100, isCompacted, 0));
     editor.loadFrom(dir.list());
     return editor;
   }
