@@ -201,9 +201,7 @@ final class LogAppender {
       if (base < 0) {
         base = header.baseOffset();
         if (base < state.logEndOffset) {
-          long logStartOffset = state.logStartOffset;
-          truncation.truncateFullyAndStartAt(base); // changes only file names
-          state.logStartOffset = logStartOffset;
+          truncation.rebase(base);
         }
       }
       if (runBase < 0) {

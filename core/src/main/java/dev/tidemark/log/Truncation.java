@@ -71,6 +71,7 @@ final class Truncation {
     truncateSegment(last, boundary, maxTimestamp, dropped);
     setLogEndOffset(end);
     renames.start();
+    lowerRecordedStart();
     restoreProducers(end, current);
   }
 
@@ -154,6 +155,18 @@ final class Truncation {
 
   /** Empties the log and restarts it at {@code offset}. */
   void truncateFullyAndStartAt(long offset) throws IOException {
+    restartAt(offset);
+    lowerRecordedStart();
+  }
+
+  /** Lets an empty log take a batch that begins below its start offset. Changes only file names. */
+  void rebase(long baseOffset) throws IOException {
+    long startOffset = state.logStartOffset;
+    restartAt(baseOffset);
+    state.logStartOffset = startOffset;
+  }
+
+  private void restartAt(long offset) throws IOException {
     LOG.info(
         "[Log partition={}, dir={}] Truncate and start at offset {}",
         state.id,
@@ -180,7 +193,7 @@ final class Truncation {
     renames.start();
   }
 
-  private void setLogEndOffset(long offset) throws IOException {
+  private void setLogEndOffset(long offset) {
     state.logEndOffset = offset;
     state.truncations++;
     state.restoredEndOffset = offset;
@@ -190,6 +203,9 @@ final class Truncation {
     state.clearPositionCache();
     state.flushes.onTruncated(offset);
     state.unsynced.markNamesChanged();
+  }
+
+  private void lowerRecordedStart() throws IOException {
     if (state.manifest.current().logStartOffset() > state.logStartOffset) {
       state.manifest.apply(new LogEdit.SetStart(state.logStartOffset));
       state.flushes.truncateInNextFlush(state.manifest::commit);

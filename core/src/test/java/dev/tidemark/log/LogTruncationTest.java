@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.tidemark.log.manifest.LogEdit;
 import dev.tidemark.log.manifest.ManifestFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -327,5 +328,34 @@ class LogTruncationTest {
     log.appendReplicated(fixture.replicated(5, 2, "c"));
 
     assertThat(LogFixture.bases(fixture.openAfterCleanShutdown(log))).containsExactly(0L, 5L);
+  }
+
+  @Test
+  void anEmptyLogKeepsItsRecordedStartWhenItTakesABatchThatBeginsBelow() throws Exception {
+    LogFixture files = new LogFixture();
+    PartitionLog copy = files.open();
+    copy.manifest().apply(new LogEdit.SetStart(1));
+    copy.truncateFullyAndStartAt(1);
+
+    copy.appendReplicated(files.replicated(0, 1, "deleted", "kept"));
+    copy.appendReplicated(files.replicated(2, 1, "next"));
+
+    assertThat(copy.logStartOffset()).isOne();
+    assertThat(copy.manifest().current().logStartOffset()).isOne();
+  }
+
+  @Test
+  void aRecordedStartDoesNotHideTheRecordsThatFollowATruncationBelowIt() throws Exception {
+    LogFixture files = new LogFixture();
+    PartitionLog copy = files.open();
+    files.append(copy, 1, "a", "b");
+    copy.advanceLogStartOffset(1, 2);
+    copy.manifest().apply(new LogEdit.SetStart(1));
+    copy.manifest().commit();
+
+    copy.truncateTo(0);
+    files.append(copy, 2, "c", "d");
+
+    assertThat(files.openAfterKill(0).logStartOffset()).isZero();
   }
 }
