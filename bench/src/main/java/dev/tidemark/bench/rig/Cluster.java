@@ -6,8 +6,12 @@ import dev.tidemark.bench.load.Tasks;
 import dev.tidemark.bench.load.Topic;
 import dev.tidemark.bench.load.Wire;
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -188,6 +192,25 @@ public final class Cluster implements AutoCloseable {
   public void terminate(int id) {
     terminated.add(id);
     process(id).destroy();
+  }
+
+  /** Shuts a node down, and waits for that. */
+  public void stop(int id) throws Exception {
+    terminate(id);
+    await("the shutdown of node " + id, () -> !process(id).isAlive());
+    kill(id);
+  }
+
+  /** Returns the sum of a Tidemark node's samples of one metric. Needs its HTTP listener. */
+  public double metric(int id, String name) throws IOException {
+    URL url = URI.create("http://" + Node.address(node(id).httpPort()) + "/metrics").toURL();
+    try (InputStream in = url.openConnection(Proxy.NO_PROXY).getInputStream()) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+          .lines()
+          .filter(line -> line.startsWith(name))
+          .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+          .sum();
+    }
   }
 
   public void freeze(int id) throws IOException, InterruptedException {

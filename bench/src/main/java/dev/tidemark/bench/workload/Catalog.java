@@ -55,6 +55,7 @@ public final class Catalog {
           Variants.shards(),
           Variants.replicaComparison(),
           new Rejoin(),
+          new CompactedJoin(),
           new Mirroring());
 
   /** The workloads that run if none is named. Their figures are in docs/performance.md. */
