@@ -35,13 +35,13 @@ public final class DirectoryDeletion {
   private final LogDirWork work;
   private final ShardCheckpoint checkpoint;
   private final Runnable onNamesFreed;
-  private final Set<String> occupied = new HashSet<>();
   private final Set<LogId> leaving = new LinkedHashSet<>();
   private final ArrayDeque<Deletion> ready = new ArrayDeque<>(0);
 
   /** The leaving partitions whose topic was deleted meanwhile, so their lost tails must go too. */
   private final Set<LogId> orphaned = new HashSet<>();
 
+  private int unfinished;
   private boolean isRenaming;
   private @Nullable Runnable whenIdle;
 
@@ -52,8 +52,10 @@ public final class DirectoryDeletion {
    *     are kept
    * @param isSyncing whether a sync or truncation may still use the directory's name
    * @param delayMs the time from the rename until the files are removed
+   * @param done runs after the rename, even if that has failed
    */
-  public record Deletion(LogId id, boolean isReassigned, boolean isSyncing, long delayMs) {}
+  public record Deletion(
+      LogId id, boolean isReassigned, boolean isSyncing, long delayMs, Runnable done) {}
 
   public DirectoryDeletion(
       Timers timers,
@@ -68,11 +70,6 @@ public final class DirectoryDeletion {
     this.onNamesFreed = onNamesFreed;
   }
 
-  /** Whether a deleted partition's directory still has the name that {@code id} needs. */
-  public boolean occupies(LogId id) {
-    return !occupied.isEmpty() && occupied.contains(id.dirName());
-  }
-
   /** Reassigned partitions whose directories, with their lost tails, have yet to be renamed. */
   public List<LogId> leaving() {
     return List.copyOf(leaving);
@@ -80,7 +77,7 @@ public final class DirectoryDeletion {
 
   /** Runs {@code action} once no directory waits to be created or renamed. */
   public void whenIdle(Runnable action) {
-    if (occupied.isEmpty()) {
+    if (unfinished == 0) {
       work.afterQueued(LogDirWork.NAMES, action);
     } else {
       whenIdle = action;
@@ -89,9 +86,7 @@ public final class DirectoryDeletion {
 
   /** Deletes the directory of a closed log. */
   public void delete(Deletion deletion) {
-    if (!occupied.add(deletion.id().dirName())) {
-      return;
-    }
+    unfinished++;
     if (!deletion.isReassigned()) {
       renameAfterSyncs(deletion);
       return;
@@ -169,7 +164,8 @@ public final class DirectoryDeletion {
 
   private void onRenamed(List<Deletion> batch) {
     isRenaming = false;
-    batch.forEach(deletion -> occupied.remove(deletion.id().dirName()));
+    unfinished -= batch.size();
+    batch.forEach(deletion -> deletion.done().run());
     batch.forEach(deletion -> leaving.remove(deletion.id()));
     List<Uuid> deletedTopics =
         batch.stream().map(Deletion::id).filter(orphaned::remove).map(LogId::topicId).toList();
@@ -179,7 +175,7 @@ public final class DirectoryDeletion {
     renameNext();
     onNamesFreed.run();
     Runnable action = whenIdle;
-    if (action != null && occupied.isEmpty()) {
+    if (action != null && unfinished == 0) {
       whenIdle = null;
       whenIdle(action);
     }

@@ -8,19 +8,17 @@ import dev.tidemark.env.Timers;
 import dev.tidemark.log.LogId;
 import dev.tidemark.logdir.LogDirWork;
 import dev.tidemark.logdir.LogDirectory;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.kafka.common.DirectoryId;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks damaged or missing replicas until each is copied again from its leader
+ * Replaces each damaged or missing replica with an empty one, which is copied from its leader
  * (docs/decisions/0020-a-damaged-replica-is-copied-anew.md). Owned by the data shard.
  *
  * <p>A replica is recreated only while another broker leads and after {@link ReplicaWithdrawals}
@@ -37,12 +35,6 @@ final class DamagedReplicas {
   private final HostedLogs logs;
   private final Partitions partitions;
   private final ReplicaWithdrawals withdrawals;
-  private final Set<LogId> damaged = new LinkedHashSet<>();
-
-  /** Replicas whose log directory was removed from {@code log.dirs}. They may be intact there. */
-  private final Set<LogId> detached = new HashSet<>();
-
-  private final Set<String> settingAside = new HashSet<>();
   private boolean isScheduled;
 
   DamagedReplicas(
@@ -53,20 +45,10 @@ final class DamagedReplicas {
     this.withdrawals = withdrawals;
   }
 
-  /** Adds a replica that is offline because its files are damaged or missing. */
-  void add(LogId id) {
-    damaged.add(id);
+  /** Takes a replica offline until it is copied again. */
+  void add(ReplicaSlot slot, boolean isDetached) {
+    slot.transitionToDamaged(new ReplicaSlot.Damage(isDetached));
     schedule();
-  }
-
-  /** Adds a replica that is offline because its log directory is no longer configured. */
-  void addDetached(LogId id) {
-    detached.add(id);
-    add(id);
-  }
-
-  boolean isDamaged(LogId id) {
-    return damaged.contains(id) && !detached.contains(id);
   }
 
   private void schedule() {
@@ -81,63 +63,53 @@ final class DamagedReplicas {
     }
   }
 
-  /** Removes a replica that was deleted or reassigned. */
-  void forget(LogId id) {
-    detached.remove(id);
-    damaged.remove(id);
-  }
-
   /**
    * Starts the repairs that the metadata allows, and checks again while damaged replicas remain.
    */
   void repair() {
-    if (!logs.isOpen() || damaged.isEmpty()) {
-      return;
+    List<ReplicaSlot> next =
+        logs.isOpen() ? partitions.slots().nextDamaged(MAX_REPAIRS_PER_CHECK) : List.of();
+    if (!next.isEmpty()) {
+      next.forEach(this::repair);
+      schedule();
     }
-    for (LogId id : damaged.stream().limit(MAX_REPAIRS_PER_CHECK).toList()) {
-      damaged.remove(id);
-      damaged.add(id); // moves it to the end, so that the others get their turn
-      repair(id);
-    }
-    schedule();
   }
 
-  private void repair(LogId id) {
+  private void repair(ReplicaSlot slot) {
+    LogId id = slot.id();
     List<LogDirectory> logDirs =
         logs.logDirs().stream().filter(one -> one.holds(id) || one.isCheckpointed(id)).toList();
-    if (canRecreate(id)
-        && logs.onlineLogDirs().containsAll(logDirs)
-        && settingAside.add(id.dirName())) {
-      setAside(id, logDirs);
+    if (slot.state() == SlotState.DAMAGED
+        && canRecreate(slot)
+        && logs.onlineLogDirs().containsAll(logDirs)) {
+      slot.transitionToReplacing();
+      setAside(slot, logDirs);
     }
   }
 
-  private boolean canRecreate(LogId id) {
+  private boolean canRecreate(ReplicaSlot slot) {
+    LogId id = slot.id();
     PartitionRegistration state = logs.roles().state(id);
     return logs.isOpen()
-        && damaged.contains(id)
+        && slot.state().isDamaged()
         && state != null
         && state.hasLeader()
         && withdrawals.isWithdrawn(id);
   }
 
-  /** True while the directory of this name is being renamed. */
-  boolean occupies(LogId id) {
-    return !settingAside.isEmpty() && settingAside.contains(id.dirName());
-  }
-
-  private void setAside(LogId id, List<LogDirectory> remaining) {
-    if (remaining.isEmpty() || !canRecreate(id)) {
-      finish(id, null);
+  private void setAside(ReplicaSlot slot, List<LogDirectory> remaining) {
+    LogId id = slot.id();
+    if (remaining.isEmpty() || !canRecreate(slot)) {
+      finish(slot, null);
       return;
     }
     LogDirectory logDir = remaining.get(0);
     Consumer<@Nullable Throwable> next =
         failure -> {
           if (failure == null) {
-            setAside(id, remaining.subList(1, remaining.size()));
+            setAside(slot, remaining.subList(1, remaining.size()));
           } else {
-            finish(id, failure);
+            finish(slot, failure);
           }
         };
     logs.failedIn(logDir)
@@ -148,7 +120,7 @@ final class DamagedReplicas {
               logDir.setAsideDamaged(id);
               return id;
             },
-            Reply.of(done -> forget(id, logDir, next), failure -> finish(id, failure)));
+            Reply.of(done -> forget(id, logDir, next), failure -> finish(slot, failure)));
   }
 
   private void forget(LogId id, LogDirectory logDir, Consumer<@Nullable Throwable> next) {
@@ -163,23 +135,29 @@ final class DamagedReplicas {
             });
   }
 
-  private void finish(LogId id, @Nullable Throwable failure) {
-    settingAside.remove(id.dirName());
+  private void finish(ReplicaSlot slot, @Nullable Throwable failure) {
+    LogId id = slot.id();
     if (failure != null) {
       logs.suspectLogDirs();
       LOG.debug(
           "Failed to set aside the damaged files of {}; will retry: {}", id, failure.getMessage());
-    } else if (canRecreate(id)) {
-      recreate(id, requireNonNull(logs.roles().state(id)));
     }
-    logs.onNamesFreed();
+    if (slot.state() == SlotState.ORPHANED) {
+      logs.deletion().deleteClosed(slot);
+    } else if (failure == null && canRecreate(slot)) {
+      recreate(slot, requireNonNull(logs.roles().state(id)));
+    } else {
+      slot.transitionToDamaged(slot.damage());
+    }
   }
 
-  private void recreate(LogId id, PartitionRegistration state) {
+  private void recreate(ReplicaSlot slot, PartitionRegistration state) {
+    LogId id = slot.id();
     Probe.DAMAGED_REPLICA_BEGINS_ANEW.reached();
     LOG.warn("{} is being copied again from its leader, broker {}", id, state.leader);
-    damaged.remove(id);
-    partitions.removeOffline(id);
-    logs.recreate(id, detached.remove(id) ? DirectoryId.UNASSIGNED : logs.roles().directory(state));
+    Uuid directoryId =
+        slot.damage().isDetached() ? DirectoryId.UNASSIGNED : logs.roles().directory(state);
+    slot.transitionToFree();
+    logs.recreate(id, directoryId);
   }
 }

@@ -1,38 +1,33 @@
 package dev.tidemark.partition;
 
-import dev.tidemark.env.Directory;
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Shortage;
-import dev.tidemark.log.CorruptLogException;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PartitionLog;
-import dev.tidemark.log.manifest.ManifestFile;
 import dev.tidemark.logdir.LogCloser;
 import dev.tidemark.logdir.LogDirCheckpoint;
 import dev.tidemark.logdir.LogDirWork;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.logdir.ShardCheckpoint;
 import dev.tidemark.partition.LogDirHealth.Attempt;
+import dev.tidemark.partition.ReplicaSlot.Failure;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks and reopens the failed partitions of one log directory: those whose log failed or could
- * not be opened, or all of them if the directory itself has failed.
+ * Handles the failed partitions of one log directory: those whose log failed or could not be
+ * opened, or all of them if the directory itself has failed.
  *
  * <p>{@link LogDirHealth} probes the directory. While the directory is full, a partition that was
  * open continues to serve reads. Once a probe succeeds, the partitions are reopened one at a time
@@ -42,7 +37,8 @@ import org.slf4j.LoggerFactory;
 public final class FailedPartitions {
   private static final Logger LOG = LoggerFactory.getLogger(FailedPartitions.class);
 
-  private static final String QUEUE = "repair";
+  /** The background queue that closes and reopens failed logs. */
+  static final String QUEUE = "repair";
 
   private final Shard shard;
   private final LogDirWork work;
@@ -50,16 +46,7 @@ public final class FailedPartitions {
   private final Partitions partitions;
   private final ReplicaWithdrawals withdrawals;
   private final Port port;
-  private final TreeMap<String, Failed> failed = new TreeMap<>();
   private final LogDirHealth health;
-
-  /**
-   * The partitions that are being reopened. There is more than one only if an aborted attempt is
-   * still waiting for the controller.
-   */
-  private final List<LogId> opening = new ArrayList<>(0);
-
-  private final Map<LogId, Runnable> whenOpened = new HashMap<>();
 
   private volatile boolean isOffline;
 
@@ -83,7 +70,10 @@ public final class FailedPartitions {
     boolean isLed(LogId id);
 
     /** A log cannot be reopened because its files are damaged. */
-    void onDamaged(LogId id);
+    void onDamaged(ReplicaSlot slot);
+
+    /** Deletes an orphaned replica, whose log is now closed. */
+    void delete(ReplicaSlot slot);
 
     /** Requests a new leader epoch for a log that has lost no record. */
     void renew(LogId id, Reply<Integer> reply);
@@ -107,13 +97,6 @@ public final class FailedPartitions {
     PartitionLog open() throws IOException;
   }
 
-  /**
-   * A failed partition. {@code served} is true if it has been open since the broker started, and so
-   * needs a new leader epoch. Other brokers may rely on its log up to {@code expectedEndOffset}.
-   * While it served, its log ended at or below {@code formerEndOffset}.
-   */
-  private record Failed(LogId id, boolean served, long expectedEndOffset, long formerEndOffset) {}
-
   FailedPartitions(
       Shard shard,
       Shard first,
@@ -122,7 +105,6 @@ public final class FailedPartitions {
       ReplicaWithdrawals withdrawals,
       Port port) {
     this.withdrawals = withdrawals;
-
     this.shard = shard;
     this.work = new LogDirWork(shard, first, logDir.directory(), this::onHang);
     this.logDir = logDir;
@@ -141,17 +123,21 @@ public final class FailedPartitions {
     if (health.isStopped()) {
       return;
     }
-    if (!isKnown(log.id())) {
+    ReplicaSlot slot = partitions.slots().of(log.id());
+    if (!isFailedHere(slot)) {
       logFailure(log);
-      Failed entry = withdraw(log.id());
-      add(entry);
+      Failure entry = withdraw(log.id());
+      slot.transitionToReadOnly(entry);
+      onAdded();
       if (entry.expectedEndOffset() > 0) {
         // Writes it now in case the process is killed. If the write fails, it is repeated
         // before the log is reopened.
         work.run(
             QUEUE,
             () -> {
-              log.manifest().expectEnd(entry.expectedEndOffset());
+              if (slot.state().isFailed()) { // after a deletion, another log may have the name
+                log.manifest().expectEnd(entry.expectedEndOffset());
+              }
               return log;
             },
             Reply.whenDone(failure -> {}));
@@ -181,42 +167,45 @@ public final class FailedPartitions {
    * Withdraws the replica from ISR and ELR, since the other replicas may still be able to accept
    * writes and must not depend on this one.
    */
-  private Failed withdraw(LogId id) {
+  private Failure withdraw(LogId id) {
     PartitionReplica role = partitions.role(id.topicId(), id.partition());
     if (role == null) {
-      return new Failed(id, true, 0, Long.MAX_VALUE);
+      return new Failure(logDir, true, 0, Long.MAX_VALUE);
     }
     withdrawals.onFailed(id, role.leaderEpoch());
-    return new Failed(id, true, role.storedEndOffset(), role.log().logEndOffset());
+    return new Failure(logDir, true, role.storedEndOffset(), role.log().logEndOffset());
   }
 
-  /** Handles a log that could not be opened. Its partition is offline. */
-  void onOpenFailed(LogId id) {
-    if (!health.isStopped() && !isKnown(id)) {
-      add(new Failed(id, false, 0, 0));
-    }
+  /** Takes a partition offline whose log could not be opened. */
+  void onOpenFailed(ReplicaSlot slot) {
+    slot.transitionToFailed(new Failure(logDir, false, 0, 0));
+    onAdded();
   }
 
   /** Schedules a partition that has just stopped serving to be reopened from this directory. */
-  void interrupted(LogId id) {
-    if (!health.isStopped() && !isKnown(id)) {
-      add(new Failed(id, true, 0, Long.MAX_VALUE));
-    }
+  void interrupted(ReplicaSlot slot) {
+    slot.transitionToFailed(new Failure(logDir, true, 0, Long.MAX_VALUE));
+    onAdded();
   }
 
-  private boolean isKnown(LogId id) {
-    Failed known = failed.get(id.dirName());
-    return known != null && known.id().equals(id);
+  private boolean isFailedHere(ReplicaSlot slot) {
+    return slot.state().isFailed() && slot.failure().logDir().equals(logDir);
   }
 
-  private void add(Failed entry) {
-    boolean isOnlyOne = failed.isEmpty();
-    failed.put(entry.id().dirName(), entry);
-    health.onPartitionFailed(isOnlyOne);
+  private void onAdded() {
+    health.onPartitionFailed(failed().size() == 1);
+  }
+
+  private Collection<ReplicaSlot> failed() {
+    return partitions.slots().failedIn(logDir);
   }
 
   boolean isEmpty() {
-    return failed.isEmpty();
+    return failed().isEmpty();
+  }
+
+  boolean isStopped() {
+    return health.isStopped();
   }
 
   boolean holdsMetadataLog() {
@@ -279,39 +268,49 @@ public final class FailedPartitions {
         "Log directory {} failed: {}. Its {} partitions are offline; other log directories are unaffected. Repair or mount the disk, and the partitions reopen without a restart",
         logDir.directory().path(),
         reason,
-        failed.size());
-    work.afterQueued(PartitionReplica.SYNCS, () -> close(open, done));
+        failed().size());
+    Runnable onClosed =
+        () -> {
+          open.forEach(log -> onClosed(partitions.slots().of(log.id())));
+          done.run();
+        };
+    work.afterQueued(PartitionReplica.SYNCS, () -> close(open, onClosed));
+  }
+
+  /** Ends a job that leaves the slot without an open log. */
+  void onClosed(ReplicaSlot slot) {
+    if (slot.state() == SlotState.ORPHANED) {
+      port.delete(slot);
+    } else {
+      slot.transitionToFailed(slot.failure());
+    }
   }
 
   private List<PartitionLog> takeAllOffline(String reason) {
     partitions.forEachReplica(
         replica -> {
           LogId id = replica.log().id();
-          if (logDir.holds(id) && !isKnown(id)) {
-            failed.put(id.dirName(), withdraw(id));
+          ReplicaSlot slot = partitions.slots().of(id);
+          if (logDir.holds(id) && !isFailedHere(slot)) {
+            slot.transitionToReadOnly(withdraw(id));
           }
         });
     List<PartitionLog> open = new ArrayList<>();
-    for (Failed entry : failed.values()) {
-      abandonRoll(entry.id());
-      open.addAll(takeOffline(entry.id()));
-      withdrawOffline(entry);
-      partitions.addOffline(
-          entry.id(), "log directory %s failed: %s".formatted(logDir.directory().path(), reason));
+    for (ReplicaSlot slot : List.copyOf(failed())) {
+      if (slot.state().isHosted()) {
+        // Stopping a replica finishes its roll, which would block the shard on a hung disk.
+        slot.replica().log().abandonRoll(shard::execute);
+        open.add(takeOffline(slot, slot::transitionToFailing));
+      }
+      withdrawOffline(slot);
+      slot.setOfflineReason(
+          "log directory %s failed: %s".formatted(logDir.directory().path(), reason));
     }
     isOffline = true;
     return open;
   }
 
-  /** Stopping a replica finishes its roll, which would block the shard on a hung disk. */
-  private void abandonRoll(LogId id) {
-    HostedReplica replica = partitions.replica(id.topicId(), id.partition());
-    if (replica != null) {
-      replica.log().abandonRoll(shard::execute);
-    }
-  }
-
-  private void close(List<PartitionLog> logs, Runnable done) {
+  void close(List<PartitionLog> logs, Runnable done) {
     work.run(
         QUEUE,
         () -> {
@@ -323,17 +322,16 @@ public final class FailedPartitions {
 
   /** Tries once to reopen each failed partition, and then finishes the attempt. */
   void reopenAll(Attempt attempt) {
-    openNext(attempt, new ArrayDeque<>(failed.values()));
+    openNext(attempt, new ArrayDeque<>(failed()));
   }
 
   /** See {@link #blocksRetention}. */
   boolean hasAnyBlockingRetention() {
-    return failed.values().stream().anyMatch(this::blocksRetention);
+    return failed().stream().anyMatch(this::blocksRetention);
   }
 
   void reopenBlockingRetention(Attempt attempt) {
-    openNext(
-        attempt, new ArrayDeque<>(failed.values().stream().filter(this::blocksRetention).toList()));
+    openNext(attempt, new ArrayDeque<>(failed().stream().filter(this::blocksRetention).toList()));
   }
 
   /**
@@ -341,8 +339,8 @@ public final class FailedPartitions {
    * it is offline, or a leader has only records left that cannot commit because a failed log is not
    * synced.
    */
-  private boolean blocksRetention(Failed entry) {
-    PartitionReplica role = partitions.role(entry.id().topicId(), entry.id().partition());
+  private boolean blocksRetention(ReplicaSlot slot) {
+    PartitionReplica role = slot.state().isHosted() ? slot.replica().role() : null;
     return role == null
         || (role instanceof PartitionLeader leader
             && leader.log().isOutOfSpace()
@@ -351,202 +349,52 @@ public final class FailedPartitions {
             && leader.storedEndOffset() < leader.log().logEndOffset());
   }
 
-  private void openNext(Attempt attempt, ArrayDeque<Failed> remaining) {
-    Failed next = remaining.poll();
-    while (next != null && !failed.containsValue(next)) {
-      next = remaining.poll();
+  private void openNext(Attempt attempt, ArrayDeque<ReplicaSlot> remaining) {
+    ReplicaSlot slot = remaining.poll();
+    // An aborted attempt may still have a log open while it waits for the controller.
+    while (slot != null && (!isFailedHere(slot) || slot.state().defersDeletion())) {
+      slot = remaining.poll();
     }
-    if (next == null || health.isStopped()) {
+    if (slot == null || health.isStopped()) {
       attempt.finish();
       return;
     }
-    Failed entry = next;
-    opening.add(entry.id());
-    List<PartitionLog> old = takeOffline(entry.id());
-    // Running syncs must complete before the files are reopened.
-    work.afterQueued(
-        PartitionReplica.SYNCS,
-        () -> {
-          if (attempt.isAborted()) {
-            close(old, () -> onOpenFinished(entry.id()));
-          } else {
-            open(attempt, entry, old, remaining);
-          }
-        });
-  }
-
-  /** Stops serving the partition, if it is still served. Returns its log, or an empty list. */
-  private List<PartitionLog> takeOffline(LogId id) {
     List<PartitionLog> old = new ArrayList<>(1);
-    HostedReplica replica = partitions.replica(id.topicId(), id.partition());
-    if (replica != null) {
-      PartitionLog log = replica.log();
-      old.add(log);
-      replica.stop();
-      if (log.hasDirectory()) {
-        logDir.remember(LogDirCheckpoint.Entry.of(replica, null));
-      }
-      partitions.takeOffline(id, log.failure() + "; it is being reopened");
-      port.wentOffline(id);
+    if (slot.state().isHosted()) {
+      old.add(takeOffline(slot, slot::transitionToReopening));
+    } else {
+      slot.transitionToReopening();
     }
-    return old;
-  }
-
-  private void open(
-      Attempt attempt, Failed entry, List<PartitionLog> old, ArrayDeque<Failed> remaining) {
-    Opener opener = port.opener(entry.id(), logDir.reopenOptions(entry.id()));
-
     Runnable next =
         () -> {
-          onOpenFinished(entry.id());
           if (!attempt.isAborted()) {
             openNext(attempt, remaining);
           }
         };
-    if (opener == null) {
-      failed.remove(entry.id().dirName(), entry);
-      next.run();
-      return;
-    }
-    work.run(
-        QUEUE,
-        () -> {
-          for (PartitionLog log : old) {
-            log.close(false);
-          }
-          logDir.journal().restore(entry.id());
-          for (PartitionLog log : old) {
-            log.scrubbing().requireNotCondemned();
-          }
-          if (entry.expectedEndOffset() > 0) {
-            Directory partition = logDir.directory().directory(entry.id().dirName());
-            partition.create();
-            ManifestFile.expectEnd(partition, entry.expectedEndOffset());
-          }
-          return opener.open();
-        },
-        Reply.of(
-            log -> {
-              if (health.isStopped() || attempt.isAborted() || !failed.containsValue(entry)) {
-                LogCloser.closeQuietly(log);
-                next.run();
-              } else {
-                admitAndServe(attempt, entry, log, next);
-              }
-            },
-            failure -> {
-              onReopenFailed(entry, String.valueOf(failure.getMessage()));
-              if (failure instanceof CorruptLogException) {
-                LOG.error("{} stays offline: {}", entry.id(), failure.getMessage());
-                if (failed.remove(entry.id().dirName(), entry)) {
-                  withdrawOffline(entry);
-                  port.onDamaged(entry.id());
-                }
-              }
-              next.run();
-            }));
+    LogReopening reopening = new LogReopening(this, withdrawals, port, attempt, slot, next);
+    // Running syncs must complete before the files are reopened.
+    work.afterQueued(PartitionReplica.SYNCS, () -> reopening.start(old));
   }
 
-  private void withdrawOffline(Failed entry) {
-    if (entry.served()) {
-      withdrawals.onOfflineAfterServing(entry.id());
+  /** Stops a read-only replica. Returns its log, which is still open. */
+  private PartitionLog takeOffline(ReplicaSlot slot, Runnable transition) {
+    HostedReplica replica = slot.replica();
+    PartitionLog log = replica.log();
+    replica.stop();
+    if (log.hasDirectory()) {
+      logDir.remember(LogDirCheckpoint.Entry.of(replica, null));
+    }
+    slot.setOfflineReason(log.failure() + "; it is being reopened");
+    transition.run();
+    port.wentOffline(slot.id());
+    return log;
+  }
+
+  void withdrawOffline(ReplicaSlot slot) {
+    if (slot.failure().served()) {
+      withdrawals.onOfflineAfterServing(slot.id());
     } else {
-      withdrawals.onOffline(entry.id());
-    }
-  }
-
-  private void onReopenFailed(Failed entry, String reason) {
-    LOG.debug("Failed to reopen {}: {}", entry.id(), reason);
-    if (failed.containsValue(entry)) {
-      partitions.addOffline(entry.id(), reason);
-      if (entry.served()) {
-        withdrawals.onReopenFailed(entry.id());
-      } else {
-        withdrawals.onOffline(entry.id());
-      }
-    }
-  }
-
-  /**
-   * Serves a reopened log. A leader first needs a new epoch, because its log may have lost unsynced
-   * records.
-   */
-  private void admitAndServe(Attempt attempt, Failed entry, PartitionLog log, Runnable next) {
-    Consumer<@Nullable Throwable> finish =
-        failure -> {
-          if (failure == null) {
-            serve(attempt, entry, log);
-          } else {
-            onReopenFailed(entry, String.valueOf(failure.getMessage()));
-            LogCloser.closeQuietly(log);
-          }
-          next.run();
-        };
-    try {
-      withdrawals.admit(log);
-    } catch (IOException e) {
-      finish.accept(e);
-      return;
-    }
-
-    Runnable lowerAndFinish =
-        () -> port.checkpoint(logDir).lowerToEndOf(log, entry.formerEndOffset(), finish);
-    if (!entry.served() || !port.isLed(entry.id())) {
-      lowerAndFinish.run();
-      return;
-    }
-    Reply<Integer> renewed = Reply.of(leaderEpoch -> lowerAndFinish.run(), finish);
-    if (withdrawals.mayBeIntact(entry.id())) {
-      port.renew(entry.id(), renewed);
-    } else {
-      withdrawals.renewAfterLoss(entry.id(), renewed);
-    }
-  }
-
-  private void serve(Attempt attempt, Failed entry, PartitionLog log) {
-    if (health.isStopped()
-        || attempt.isAborted()
-        || !port.isAssigned(entry.id())
-        || !failed.remove(entry.id().dirName(), entry)) {
-      LogCloser.closeQuietly(log);
-      return;
-    }
-    port.serve(log);
-    LOG.warn("{} accepts writes again, from offset {}", entry.id(), log.logEndOffset());
-  }
-
-  private void onOpenFinished(LogId id) {
-    opening.remove(id);
-    Runnable waiting = opening.contains(id) ? null : whenOpened.remove(id);
-    if (waiting != null) {
-      waiting.run();
-    }
-  }
-
-  /** True while a deleted or unassigned replica with the same directory name is being opened. */
-  boolean occupies(LogId id) {
-    for (LogId other : opening) {
-      if (other.dirName().equals(id.dirName())
-          && (!other.equals(id) || whenOpened.containsKey(id))) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  /**
-   * Forgets a deleted partition, then runs {@code andThen}. If the partition's log is being opened,
-   * {@code andThen} waits until that has finished, because opening would recreate the partition
-   * directory.
-   */
-  void forget(LogId id, Runnable andThen) {
-    if (isKnown(id)) {
-      failed.remove(id.dirName());
-    }
-    if (opening.contains(id)) {
-      whenOpened.put(id, andThen);
-    } else {
-      andThen.run();
+      withdrawals.onOffline(slot.id());
     }
   }
 
@@ -554,7 +402,11 @@ public final class FailedPartitions {
   List<PartitionLog> stop() {
     health.stop();
     List<PartitionLog> open = new ArrayList<>(abandoned == null ? List.of() : abandoned);
-    failed.values().forEach(entry -> open.addAll(takeOffline(entry.id())));
+    for (ReplicaSlot slot : List.copyOf(failed())) {
+      if (slot.state().isHosted()) {
+        open.add(takeOffline(slot, slot::transitionToFailing));
+      }
+    }
     return open;
   }
 }

@@ -15,8 +15,6 @@ import dev.tidemark.logdir.LogDirStatus;
 import dev.tidemark.logdir.LogDirWork;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.logdir.LogDirectorySet;
-import dev.tidemark.logdir.LogOpener;
-import dev.tidemark.logdir.MissingLogDirectoryException;
 import dev.tidemark.logdir.ShardCheckpoint;
 import dev.tidemark.membership.LedPartitionCalls;
 import dev.tidemark.metadata.MetadataListener;
@@ -33,7 +31,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.apache.kafka.common.DirectoryId;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
@@ -101,7 +98,7 @@ public final class HostedLogs implements MetadataListener {
     this.newLogs = new NewLogs(shard, this.logDirs, partitions, corrections, new Creation());
     this.withdrawals = new ReplicaWithdrawals(shard.timers(), roles, calls);
     this.damaged = new DamagedReplicas(shard.timers(), this, partitions, withdrawals);
-    this.replicaDeletion = new ReplicaDeletion(shard, this, partitions, view, withdrawals, damaged);
+    this.replicaDeletion = new ReplicaDeletion(shard, this, partitions, view, withdrawals, newLogs);
     this.updates =
         new ReplicaUpdates(shard, partitions, topicConfigs, roles, withdrawals, replicaDeletion);
     FailedPartitions.Port port =
@@ -115,7 +112,7 @@ public final class HostedLogs implements MetadataListener {
       checkpoints.put(logDir, checkpoint);
       deletions.put(
           logDir,
-          new DirectoryDeletion(shard.timers(), logDir, work, checkpoint, this::onNamesFreed));
+          new DirectoryDeletion(shard.timers(), logDir, work, checkpoint, newLogs::createPending));
       replicaContexts.put(
           logDir, replication.context(work, new ReplicaCheckpoints(checkpoint, partitions)));
       if (journalBytes > 0) {
@@ -133,7 +130,7 @@ public final class HostedLogs implements MetadataListener {
     stopped = true;
     List<PartitionLog> unclean = new ArrayList<>();
     updates.stop();
-    replicaDeletion.deleteStopped(Integer.MAX_VALUE);
+    replicaDeletion.deleteClosing(Integer.MAX_VALUE);
     moves.stop();
     corrections.stop();
     withdrawals.stop();
@@ -198,8 +195,8 @@ public final class HostedLogs implements MetadataListener {
     return deletions.values().stream().flatMap(one -> one.leaving().stream()).toList();
   }
 
-  void onNamesFreed() {
-    newLogs.retryDelayed();
+  ReplicaDeletion deletion() {
+    return replicaDeletion;
   }
 
   public FailedPartitions failedIn(LogDirectory logDir) {
@@ -208,6 +205,14 @@ public final class HostedLogs implements MetadataListener {
 
   public boolean isOpen() {
     return open;
+  }
+
+  boolean isStopped() {
+    return stopped;
+  }
+
+  boolean isClustered() {
+    return replication.isClustered();
   }
 
   /** The log directory that holds the partition, or null. */
@@ -247,14 +252,18 @@ public final class HostedLogs implements MetadataListener {
     newLogs.createPending();
   }
 
+  /** Whether the replica is known to have lost its files. */
   boolean isDamaged(LogId id) {
-    return damaged.isDamaged(id);
+    ReplicaSlot slot = partitions.slots().of(id);
+    return slot.id().equals(id) && slot.state().isDamaged() && !slot.damage().isDetached();
   }
 
-  /** An offline replica is damaged, and can be repaired only by a copy from its leader. */
-  void onDamaged(LogId id) {
+  /** A replica is damaged, and can be repaired only by a copy from its leader. */
+  void onDamaged(ReplicaSlot slot) {
     if (replication.isClustered()) {
-      damaged.add(id);
+      damaged.add(slot, false);
+    } else {
+      slot.transitionToUnavailable();
     }
   }
 
@@ -321,33 +330,16 @@ public final class HostedLogs implements MetadataListener {
     long startMs = shard.clock().monotonicMs();
     List<AssignedLog> assigned =
         AssignedLog.allOf(image, nodeId, partitions.share(), this::logConfig);
-    partitions.setLogFactory(newLogs);
-    LogOpener opener =
-        new LogOpener(shard, log -> checkpointIn(logDirs.containing(log)), this::onOpened);
-    for (AssignedLog one : assigned) {
-      try {
-        LogDirectory logDir = logDirs.locate(one.id(), one.directoryId());
-        logDir.requireNotMissing(one.id());
-        logDir.journal().requireRestored(one.id());
-        if (isNew(logDir, one.id())) {
-          partitions.addPending(one);
-        } else {
-          logDir.added(one.id());
-          opener.add(one, logDir, roles.isReplicated(one.id()), roles.lastLedEpoch(one.id()));
-          corrections.onFound(one, logDir);
-        }
-      } catch (MissingLogDirectoryException e) {
-        onMissingDirectory(one, e);
-      } catch (IOException e) {
-        wentOffline(one.id(), e);
-      }
-    }
+    partitions.setLogFactory(newLogs::createLog, newLogs::afterCreation);
+    StartupLogs startup =
+        new StartupLogs(shard, this, logDirs, partitions, withdrawals, corrections);
+    assigned.forEach(startup::add);
     moves.removeStaleCopies(assigned);
     LogDirectory first = logDirs.get(0);
     replication
         .losses()
         .persistIn(first.directory(), partitions.share(), failedIn(first).work().shared());
-    opener.openAll(
+    startup.openAll(
         () -> {
           if (stopped) {
             return;
@@ -367,78 +359,35 @@ public final class HostedLogs implements MetadataListener {
   }
 
   /**
-   * Handles a replica whose assigned log directory is missing. A newly formatted log directory is
-   * taken as a sign that the old disk was replaced. Otherwise the replica stays offline, since the
-   * old directory may have been left out of log.dirs by mistake.
-   */
-  private void onMissingDirectory(AssignedLog assigned, MissingLogDirectoryException reason) {
-    LogId id = assigned.id();
-    if (!replication.isClustered() || logDirs.isAnyMissing()) {
-      wentOffline(id, reason);
-    } else if (logDirs.isAnyNew() && withdrawals.isWithdrawn(id)) {
-      LOG.warn(
-          "The log directory of {} was replaced; {}",
-          id,
-          roles.isReplicated(id)
-              ? "it is copied from its leader"
-              : "it has no other replica and restarts empty");
-      partitions.addPending(new AssignedLog(id, DirectoryId.UNASSIGNED, assigned.config()));
-    } else {
-      wentOffline(id, reason);
-      damaged.addDetached(id);
-    }
-  }
-
-  private static boolean isNew(LogDirectory logDir, LogId id) {
-    return !logDir.holds(id) && !logDir.isCheckpointed(id);
-  }
-
-  private void onOpened(
-      AssignedLog assigned, @Nullable PartitionLog log, @Nullable Throwable failure) {
-    if (stopped) {
-      if (log != null) {
-        LogCloser.closeQuietly(log);
-      }
-      return;
-    }
-    if (log != null) {
-      try {
-        if (replication.isClustered()) {
-          withdrawals.admit(log);
-        }
-      } catch (IOException e) {
-        LogCloser.closeQuietly(log);
-        wentOffline(assigned.id(), e);
-        return;
-      }
-      LogDirectory logDir = logDirs.containing(log);
-      HostedReplica unused = serve(log, logDir.checkpointedHighWatermark(assigned.id()));
-      return;
-    }
-    wentOffline(
-        assigned.id(),
-        failure instanceof IOException known
-            ? known
-            : new IOException(String.valueOf(failure), failure));
-  }
-
-  /**
    * Marks a partition as offline because its log could not be opened. A damaged log must be copied
    * from another replica; any other failure may be transient, so opening is retried.
    */
-  private void wentOffline(LogId id, IOException reason) {
+  void wentOffline(LogId id, IOException reason) {
+    ReplicaSlot slot = withdrawUnopened(id, reason);
+    LogDirectory logDir = logDirs.logDirOf(id);
+    if (reason instanceof CorruptLogException) {
+      onDamaged(slot);
+    } else if (logDir != null) {
+      failedIn(logDir).onOpenFailed(slot);
+    } else {
+      slot.transitionToUnavailable();
+    }
+  }
+
+  /** Marks a partition as offline because its log directory is no longer configured. */
+  void onDetached(LogId id, IOException reason) {
+    damaged.add(withdrawUnopened(id, reason), true);
+  }
+
+  private ReplicaSlot withdrawUnopened(LogId id, IOException reason) {
     LOG.error(
         "{} cannot be opened and stays offline; other partitions are unaffected: {}",
         id,
         reason.getMessage());
-    partitions.addOffline(id, String.valueOf(reason.getMessage()));
+    ReplicaSlot slot = partitions.slots().of(id);
+    slot.setOfflineReason(String.valueOf(reason.getMessage()));
     withdrawals.onOffline(id);
-    LogDirectory logDir = logDirs.logDirOf(id);
-    if (logDir != null && !(reason instanceof CorruptLogException)) {
-      failedIn(logDir).onOpenFailed(id);
-    } else if (reason instanceof CorruptLogException) {
-      onDamaged(id);
-    }
+    return slot;
   }
 
   /** The operations that {@link NewLogs} needs. */
@@ -446,15 +395,6 @@ public final class HostedLogs implements MetadataListener {
     @Override
     public boolean isOpen() {
       return open;
-    }
-
-    @Override
-    public boolean isOccupied(LogId id) {
-      return replicaDeletion.occupies(id)
-          || moves.occupies(id)
-          || damaged.occupies(id)
-          || deletions.values().stream().anyMatch(one -> one.occupies(id))
-          || failed.values().stream().anyMatch(one -> one.occupies(id));
     }
 
     @Override
@@ -479,7 +419,8 @@ public final class HostedLogs implements MetadataListener {
 
     @Override
     public void wentOffline(LogId id, IOException reason) {
-      HostedReplica replica = partitions.remove(id);
+      ReplicaSlot slot = partitions.slots().of(id);
+      HostedReplica replica = slot.state().isHosted() ? slot.replica() : null;
       HostedLogs.this.wentOffline(id, reason);
       if (replica != null) {
         withdrawals.onOfflineAfterServing(id);

@@ -79,8 +79,13 @@ final class HostedMoves implements LogDirMoves.Port {
   }
 
   @Override
-  public void interrupted(LogDirectory logDir, LogId id) {
-    logs.failedIn(logDir).interrupted(id);
+  public void interrupted(LogDirectory logDir, ReplicaSlot slot) {
+    logs.failedIn(logDir).interrupted(slot);
+  }
+
+  @Override
+  public void delete(ReplicaSlot slot, List<LogDirectory> holders) {
+    logs.deletion().deleteClosed(slot, holders);
   }
 
   @Override

@@ -73,8 +73,13 @@ final class HostedRepair implements FailedPartitions.Port {
   }
 
   @Override
-  public void onDamaged(LogId id) {
-    logs.onDamaged(id);
+  public void onDamaged(ReplicaSlot slot) {
+    logs.onDamaged(slot);
+  }
+
+  @Override
+  public void delete(ReplicaSlot slot) {
+    logs.deletion().deleteClosed(slot);
   }
 
   @Override

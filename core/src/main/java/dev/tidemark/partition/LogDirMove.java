@@ -19,7 +19,7 @@ import dev.tidemark.partition.LogDirMoveAccess.FutureReplica;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionReplica;
 import java.io.IOException;
-import java.util.function.Consumer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,7 +79,6 @@ final class LogDirMove {
   private long copiedTo;
   private boolean ended;
   private State state = State.COPYING;
-  private @Nullable Consumer<LogDirectory> deletion;
 
   LogDirMove(
       Shard shard,
@@ -126,14 +125,9 @@ final class LogDirMove {
     return new FutureReplica(id.topic(), id.partition(), to.directory().path(), copiedBytes, lag);
   }
 
-  /** True once the partition has paused for the switch to the copy. */
-  boolean isReplacing() {
-    return state == State.PAUSED || state == State.LEFT;
-  }
-
   /** Aborts the move. Does nothing once the partition has paused. */
   void cancel() {
-    if (isReplacing()) {
+    if (state == State.PAUSED || state == State.LEFT) {
       return;
     }
     try {
@@ -142,18 +136,6 @@ final class LogDirMove {
       shard.execute(this::restore); // a request's handler catches e, and the copy would stay
       throw e;
     }
-  }
-
-  /**
-   * Defers a deletion to the end of the move, when {@code delete} is called for each log directory
-   * that holds the partition. Returns false if the partition has not paused, so that it can be
-   * deleted immediately.
-   */
-  boolean deferDeletion(Consumer<LogDirectory> delete) {
-    if (isReplacing()) {
-      deletion = delete;
-    }
-    return isReplacing();
   }
 
   private <T> void inBackground(Background.Work<T> work, Reply<T> reply) {
@@ -362,7 +344,10 @@ final class LogDirMove {
     from.remember(checkpointEntryFor(from));
     LogDirCheckpoint.Entry entry = checkpointEntryFor(to);
     to.remember(entry);
-    moves.takeOffline(id, "it is moving to " + to.directory().path());
+    ReplicaSlot slot = moves.slotOf(id);
+    slot.setOfflineReason("it is moving to " + to.directory().path());
+    slot.transitionToSwitching();
+    port.wentOffline(id);
     // Only the checkpoint has the high watermark, so it is written before the copy is renamed.
     port.checkpoint(to)
         .add(
@@ -474,7 +459,7 @@ final class LogDirMove {
 
   private void completeMove(PartitionLog log) {
     finish();
-    if (deletion == null) {
+    if (!isOrphaned()) {
       port.serve(log, replica.highWatermark());
       // If the broker is stopping, the partition stays offline and the final checkpoint still needs
       // this entry.
@@ -499,7 +484,7 @@ final class LogDirMove {
       to.forget(id);
       restore();
     }
-    if (deletion != null) {
+    if (isOrphaned()) {
       delete(home);
       return;
     }
@@ -508,7 +493,11 @@ final class LogDirMove {
       moves.leaveLater(id, from);
     }
     home.remember(checkpointEntryFor(home));
-    port.interrupted(home, id);
+    port.interrupted(home, moves.slotOf(id));
+  }
+
+  private boolean isOrphaned() {
+    return moves.slotOf(id).state() == SlotState.ORPHANED;
   }
 
   /**
@@ -516,12 +505,7 @@ final class LogDirMove {
    * partition if its disk failed.
    */
   private void delete(LogDirectory home) {
-    Consumer<LogDirectory> delete = deletion;
-    if (delete != null) {
-      delete.accept(home);
-      if (!home.equals(from) && state != State.LEFT) {
-        delete.accept(from);
-      }
-    }
+    boolean mayBeInBoth = !home.equals(from) && state != State.LEFT;
+    port.delete(moves.slotOf(id), mayBeInBoth ? List.of(home, from) : List.of(home));
   }
 }

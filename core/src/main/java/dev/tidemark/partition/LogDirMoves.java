@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,7 +69,10 @@ public final class LogDirMoves implements LogDirMoveAccess {
     void serve(PartitionLog log, long knownHighWatermark);
 
     /** Schedules the partition to be reopened from this log directory. */
-    void interrupted(LogDirectory logDir, LogId id);
+    void interrupted(LogDirectory logDir, ReplicaSlot slot);
+
+    /** Deletes a replica that was deleted or reassigned while it was switching. */
+    void delete(ReplicaSlot slot, List<LogDirectory> holders);
 
     /** Schedules the deletion of an unused partition directory. */
     void deleteLater(LogDirectory logDir, String name);
@@ -144,25 +146,6 @@ public final class LogDirMoves implements LogDirMoveAccess {
       }
     }
     return all;
-  }
-
-  /** See {@link LogDirMove#deferDeletion}. Also returns false if the partition is not moving. */
-  boolean deferDeletion(LogId id, Consumer<LogDirectory> delete) {
-    LogDirMove move = moves.get(id);
-    return move != null && move.deferDeletion(delete);
-  }
-
-  /**
-   * True while the move of a deleted or unassigned replica with the same directory name is in its
-   * final steps, and so may still use that name.
-   */
-  boolean occupies(LogId newId) {
-    for (LogDirMove move : moves.values()) {
-      if (move.isReplacing() && move.id().dirName().equals(newId.dirName())) {
-        return true;
-      }
-    }
-    return false;
   }
 
   /**
@@ -243,9 +226,8 @@ public final class LogDirMoves implements LogDirMoveAccess {
     return move != null && move.to().equals(target);
   }
 
-  void takeOffline(LogId id, String reason) {
-    partitions.takeOffline(id, reason);
-    port.wentOffline(id);
+  ReplicaSlot slotOf(LogId id) {
+    return partitions.slots().of(id);
   }
 
   void onEnded(LogDirMove move) {

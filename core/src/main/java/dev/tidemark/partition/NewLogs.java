@@ -16,11 +16,9 @@ import dev.tidemark.replica.HostedReplica;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,15 +47,6 @@ final class NewLogs {
   private final AssignmentCorrections corrections;
   private final Port port;
 
-  /**
-   * Logs whose directory name is still in use, for example by a deleted partition that is being
-   * moved or opened.
-   */
-  private final List<AssignedLog> delayed = new ArrayList<>(0);
-
-  /** Directory names that are being freed. */
-  private final Set<String> leftovers = new HashSet<>();
-
   private List<NewLog> awaitingDirectory = new ArrayList<>(0);
   private final Map<Runnable, Timers.Timer> waiting = new LinkedHashMap<>();
   private boolean isSliceQueued;
@@ -69,9 +58,6 @@ final class NewLogs {
   interface Port {
     /** True while the broker applies metadata to its logs. */
     boolean isOpen();
-
-    /** Whether a deleted partition of the same name still uses the partition directory. */
-    boolean isOccupied(LogId id);
 
     /** Whether the metadata still assigns a replica to this broker. */
     boolean isAssigned(LogId id);
@@ -134,7 +120,10 @@ final class NewLogs {
   }
 
   private boolean isIdle() {
-    return !isSliceQueued && awaitingDirectory.isEmpty() && tasksInFlight == 0 && delayed.isEmpty();
+    return !isSliceQueued
+        && awaitingDirectory.isEmpty()
+        && tasksInFlight == 0
+        && partitions.slots().successors().noneMatch(next -> port.isAssigned(next.id()));
   }
 
   private void notifyIfIdle() {
@@ -146,24 +135,27 @@ final class NewLogs {
     }
   }
 
-  /** Retries the delayed logs after a directory name has been freed. */
-  void retryDelayed() {
-    List<AssignedLog> late = List.copyOf(delayed);
-    delayed.clear();
-    late.stream().filter(one -> port.isAssigned(one.id())).forEach(partitions::addPending);
-    createPending();
+  /** Frees a name. A log that has waited for it is left to {@link #createPending}. */
+  void free(ReplicaSlot slot) {
+    slot.transitionToFree();
+    AssignedLog next = slot.successor();
+    if (next != null && port.isAssigned(next.id())) {
+      partitions.addPending(next);
+    }
   }
 
   /** Creates a log; null if it must wait or cannot be created. */
   @Nullable HostedReplica createLog(AssignedLog assigned) {
     LogId id = assigned.id();
-    if (port.isOccupied(id) || leftovers.contains(id.dirName())) {
-      delayed.add(assigned);
+    ReplicaSlot slot = partitions.slots().of(id);
+    if (slot.state() != SlotState.FREE) {
+      slot.setSuccessor(assigned);
       return null;
     }
     LogDirectory holder = logDirs.logDirOf(id);
     if (holder != null) {
-      setAsideLeftover(holder, assigned);
+      slot.transitionToClearing(assigned);
+      setAsideLeftover(holder, slot);
       return null;
     }
     try {
@@ -194,10 +186,8 @@ final class NewLogs {
    * Sets aside a leftover partition directory. A new log must inherit no records, and its name must
    * exist in only one log directory.
    */
-  private void setAsideLeftover(LogDirectory holder, AssignedLog assigned) {
-    LogId id = assigned.id();
-    delayed.add(assigned);
-    leftovers.add(id.dirName());
+  private void setAsideLeftover(LogDirectory holder, ReplicaSlot slot) {
+    LogId id = slot.id();
     port.work(holder)
         .run(
             LogDirWork.NAMES,
@@ -207,14 +197,12 @@ final class NewLogs {
             },
             Reply.whenDone(
                 failure -> {
-                  leftovers.remove(id.dirName());
-                  if (failure != null
-                      && delayed.remove(assigned)
-                      && port.isOpen()
-                      && port.isAssigned(id)) {
+                  if (failure != null && port.isOpen() && port.isAssigned(id)) {
                     port.wentOffline(id, new IOException(failure.getMessage(), failure));
+                  } else {
+                    free(slot);
                   }
-                  retryDelayed();
+                  createPending();
                 }));
   }
 

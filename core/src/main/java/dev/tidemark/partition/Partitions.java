@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
@@ -43,7 +42,7 @@ public final class Partitions implements LedPartitions {
   private final ProducerLimit producerLimit = new ProducerLimit();
   private final TreeMap<String, HostedTopic> byName = new TreeMap<>();
   private final Map<Uuid, HostedTopic> byId = new HashMap<>();
-  private final Map<String, Offline> offline = new ConcurrentSkipListMap<>();
+  private final ReplicaSlots slots = new ReplicaSlots(this);
   private final ArrayDeque<HostedTopic> topicsWithPending = new ArrayDeque<>();
   private Function<AssignedLog, @Nullable HostedReplica> replicaFactory = log -> null;
   private Consumer<Runnable> afterCreation = Runnable::run;
@@ -54,9 +53,6 @@ public final class Partitions implements LedPartitions {
   private boolean allChanged = true;
   private final MetadataView view;
   private LeaderProofs proofs = LeaderProofs.NOT_NEEDED;
-
-  /** An assigned partition that cannot be served, and the reason. */
-  private record Offline(LogId id, String reason) {}
 
   /**
    * Creates a shard without replicas.
@@ -78,6 +74,11 @@ public final class Partitions implements LedPartitions {
   /** The partitions that this shard owns. */
   public Share share() {
     return share;
+  }
+
+  /** The state of each partition directory name. */
+  public ReplicaSlots slots() {
+    return slots;
   }
 
   public boolean owns(LogId id) {
@@ -150,8 +151,12 @@ public final class Partitions implements LedPartitions {
 
   /** Whether the replica is hosted here. Unlike the lookups, this creates no pending log. */
   public boolean isCreated(String topic, int partition) {
+    return created(topic, partition) != null;
+  }
+
+  @Nullable HostedReplica created(String topic, int partition) {
     HostedTopic hosted = byName.get(topic);
-    return hosted != null && hosted.partition(partition) != null;
+    return hosted == null ? null : hosted.partition(partition);
   }
 
   /** The replica, or null if it is not hosted here. */
@@ -177,9 +182,11 @@ public final class Partitions implements LedPartitions {
     return found == null || found.log() != log ? null : found;
   }
 
-  void setLogFactory(NewLogs newLogs) {
-    replicaFactory = newLogs::createLog;
-    afterCreation = newLogs::afterCreation;
+  /** Sets what creates pending logs, and what implements {@link #afterCreation}. */
+  void setLogFactory(
+      Function<AssignedLog, @Nullable HostedReplica> factory, Consumer<Runnable> whenCreated) {
+    replicaFactory = factory;
+    afterCreation = whenCreated;
   }
 
   void setDeferredRoles(Consumer<HostedReplica> applyIfDeferred) {
@@ -233,7 +240,7 @@ public final class Partitions implements LedPartitions {
     if (hosted != null) {
       return hosted.name();
     }
-    for (Offline one : offline.values()) {
+    for (ReplicaSlot one : slots.offline()) {
       if (one.id().topicId().equals(topicId)) {
         return one.id().topic();
       }
@@ -276,10 +283,10 @@ public final class Partitions implements LedPartitions {
 
   /** The error message for a partition that {@link #find} does not find. */
   public String missingReason(String topic, int partition) {
-    Offline one = offline.get(topic + "-" + partition);
+    ReplicaSlot one = slots.offline(topic, partition);
     return one == null
         ? topic + "-" + partition + " is not served by this broker"
-        : "%s-%d is offline: %s".formatted(topic, partition, one.reason());
+        : "%s-%d is offline: %s".formatted(topic, partition, one.offlineReason());
   }
 
   /** Why a partition is offline, or null if it is not. Callable from any shard. */
@@ -289,23 +296,7 @@ public final class Partitions implements LedPartitions {
 
   /** Whether the partition is assigned to this broker but cannot be served. */
   public boolean isOffline(String topic, int partition) {
-    return !offline.isEmpty() && offline.containsKey(topic + "-" + partition);
-  }
-
-  boolean hasOffline() {
-    return !offline.isEmpty();
-  }
-
-  void addOffline(LogId id, String reason) {
-    offline.put(id.dirName(), new Offline(id, reason));
-    markChanged(id);
-  }
-
-  void removeOffline(LogId id) {
-    if (isOffline(id)) {
-      offline.remove(id.dirName());
-      markChanged(id);
-    }
+    return slots.offline(topic, partition) != null;
   }
 
   /** The logs of hosted partitions that periodic work must visit. */
@@ -348,26 +339,28 @@ public final class Partitions implements LedPartitions {
   }
 
   public boolean isOffline(LogId id) {
-    Offline one = offline.isEmpty() ? null : offline.get(id.dirName());
+    ReplicaSlot one = slots.offline(id.topic(), id.partition());
     return one != null && one.id().equals(id);
   }
 
   /** The assigned partitions that cannot be served, ordered by directory name. */
   public Collection<LogId> offline() {
-    return offline.values().stream().map(Offline::id).toList();
+    return slots.offline().stream().map(ReplicaSlot::id).toList();
   }
 
-  /** Takes a hosted partition offline until it is hosted again. */
-  void takeOffline(LogId id, String reason) {
-    HostedReplica unused = remove(id);
-    addOffline(id, reason);
+  /** Cancels the creation of a partition, if it is pending. */
+  void removePending(LogId id) {
+    HostedTopic hosted = byId.get(id.topicId());
+    if (hosted != null) {
+      hosted.removePending(id.partition());
+    }
   }
 
-  /** Removes a hosted or pending partition. Returns its replica, or null. */
-  @Nullable HostedReplica remove(LogId id) {
+  /** Removes a hosted or pending partition; only for {@link ReplicaSlots}. */
+  void remove(LogId id) {
     HostedTopic hosted = byId.get(id.topicId());
     if (hosted == null) {
-      return null;
+      return;
     }
     hosted.removePending(id.partition());
     HostedReplica partition = hosted.partition(id.partition());
@@ -376,12 +369,15 @@ public final class Partitions implements LedPartitions {
       activeLogs.remove(partition.log());
       markChanged(id);
     }
-    return partition;
   }
 
   /** Adds a replica, which then serves in its role. */
   public void host(HostedReplica partition) {
-    removeOffline(partition.log().id());
+    slots.of(partition.log().id()).transitionToServing(partition);
+  }
+
+  /** Only for {@link ReplicaSlots}. */
+  void add(HostedReplica partition) {
     HostedTopic hosted = topic(partition.log().id());
     hosted.put(partition.log().id().partition(), partition);
     activeLogs.add(partition.log());
@@ -398,18 +394,19 @@ public final class Partitions implements LedPartitions {
     return topic;
   }
 
-  /** Removes a topic. Returns its hosted partitions, or null. */
-  @Nullable HostedTopic removeTopic(Uuid topicId) {
-    HostedTopic hosted = byId.remove(topicId);
-    if (hosted != null) {
-      byName.remove(hosted.name());
-      topicsWithPending.removeIf(topic -> topic == hosted);
-      for (HostedReplica partition : hosted.hosted()) {
-        activeLogs.remove(partition.log());
-        markChanged(partition.log().id());
-      }
+  /** Removes a topic. Returns the slots of its hosted replicas, which are now closing. */
+  List<ReplicaSlot> removeTopic(Uuid topicId) {
+    HostedTopic hosted = byId.get(topicId);
+    if (hosted == null) {
+      return List.of();
     }
-    return hosted;
+    List<ReplicaSlot> closing =
+        hosted.hosted().stream().map(one -> slots.of(one.log().id())).toList();
+    closing.forEach(ReplicaSlot::transitionToClosing);
+    byId.remove(topicId);
+    byName.remove(hosted.name());
+    topicsWithPending.removeIf(topic -> topic == hosted);
+    return closing;
   }
 
   /** The read and write counters for all topics. */

@@ -3,15 +3,13 @@ package dev.tidemark.partition;
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogId;
+import dev.tidemark.log.PartitionLog;
 import dev.tidemark.logdir.DirectoryDeletion;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.metadata.MetadataView;
-import dev.tidemark.replica.HostedReplica;
+import dev.tidemark.shard.Join;
 import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.TopicImage;
@@ -30,12 +28,8 @@ final class ReplicaDeletion {
   private final HostedLogs logs;
   private final Partitions partitions;
   private final MetadataView view;
-
   private final ReplicaWithdrawals withdrawals;
-  private final DamagedReplicas damaged;
-
-  /** By topic name, replicas that have stopped serving and are yet to be closed. */
-  private final Map<String, ArrayDeque<HostedReplica>> stopped = new LinkedHashMap<>();
+  private final NewLogs newLogs;
 
   ReplicaDeletion(
       Shard shard,
@@ -43,70 +37,57 @@ final class ReplicaDeletion {
       Partitions partitions,
       MetadataView view,
       ReplicaWithdrawals withdrawals,
-      DamagedReplicas damaged) {
+      NewLogs newLogs) {
     this.shard = shard;
     this.logs = logs;
     this.partitions = partitions;
     this.view = view;
-
     this.withdrawals = withdrawals;
-    this.damaged = damaged;
+    this.newLogs = newLogs;
   }
 
   /** Deletes the replica of a partition that was reassigned to other brokers. */
   void deleteUnassigned(LogId id) {
-    HostedReplica replica = partitions.remove(id);
-    if (replica != null) {
+    partitions.removePending(id);
+    ReplicaSlot slot = partitions.slots().of(id);
+    if (slot.state().isHosted() && slot.id().equals(id)) {
       LOG.info("{} is no longer assigned to this broker; its log is deleted", id);
-      deletePartition(replica);
+      slot.transitionToClosing();
+      closeAndDelete(slot);
     } else {
       deleteOffline(id);
     }
   }
 
   void deleteTopic(Uuid topicId, @Nullable TopicImage before) {
-    HostedTopic topic = partitions.removeTopic(topicId);
-    if (topic != null) {
-      topic.forEachHosted(this::deleteSoon);
+    boolean isSliceQueued = partitions.slots().firstClosing() != null;
+    partitions.removeTopic(topicId).forEach(slot -> slot.replica().stop());
+    if (!isSliceQueued) {
+      maybeQueueSlice();
     }
-    if (before != null && partitions.hasOffline()) {
+    if (before != null && !partitions.slots().offline().isEmpty()) {
       for (int index : new TreeMap<>(before.partitions()).keySet()) {
         deleteOffline(new LogId(before.name(), index, topicId));
       }
     }
   }
 
-  private void deleteSoon(HostedReplica replica) {
-    if (replica.log().failure() != null) {
-      deletePartition(replica); // immediately, or the failed log would be reopened
-      return;
+  private void maybeQueueSlice() {
+    if (partitions.slots().firstClosing() != null) {
+      shard.execute(() -> deleteClosing(SLICE));
     }
-    replica.stop();
-    if (stopped.isEmpty()) {
-      shard.execute(() -> deleteStopped(SLICE));
-    }
-    stopped.computeIfAbsent(replica.log().id().topic(), topic -> new ArrayDeque<>()).add(replica);
   }
 
-  /** Deletes up to {@code limit} stopped replicas now, and the others in later events. */
-  void deleteStopped(int limit) {
-    for (int i = 0; i < limit && !stopped.isEmpty(); i++) {
-      Map.Entry<String, ArrayDeque<HostedReplica>> first = stopped.entrySet().iterator().next();
-      HostedReplica replica = first.getValue().remove();
-      deletePartition(replica);
-      if (first.getValue().isEmpty()) {
-        stopped.remove(first.getKey());
-        logs.onNamesFreed();
+  /** Deletes up to {@code limit} closing replicas now, and the others in later events. */
+  void deleteClosing(int limit) {
+    for (int i = 0; i < limit; i++) {
+      ReplicaSlot slot = partitions.slots().firstClosing();
+      if (slot == null) {
+        return;
       }
+      closeAndDelete(slot);
     }
-    if (!stopped.isEmpty()) {
-      shard.execute(() -> deleteStopped(SLICE));
-    }
-  }
-
-  /** True while a deleted topic of the same name has logs that are not closed. */
-  boolean occupies(LogId id) {
-    return stopped.containsKey(id.topic());
+    maybeQueueSlice();
   }
 
   void deleteLostTails(List<Uuid> topicIds) {
@@ -117,47 +98,62 @@ final class ReplicaDeletion {
 
   /** Deletes an offline partition, which frees its directory and its name too. */
   private void deleteOffline(LogId id) {
-    if (partitions.isOffline(id)) {
-      partitions.removeOffline(id);
-      damaged.forget(id);
-      forgetAndDelete(id, false, LogConfig.defaults().fileDeleteDelayMs());
+    if (!partitions.isOffline(id)) {
+      return;
     }
-  }
-
-  private void deletePartition(HostedReplica partition) {
-    LogId id = partition.log().id();
-    partition.stop();
-    try {
-      partition.log().close(false);
-    } catch (IOException e) {
-      LOG.warn("Failed to close the log of {} before deleting it", id, e);
-    }
-    forgetAndDelete(id, partition.log().isFlushing(), partition.log().config().fileDeleteDelayMs());
-  }
-
-  /**
-   * Deletes the partition's directory. If its log directory is missing, the files are found as
-   * strays when that directory is available again.
-   */
-  private void forgetAndDelete(LogId id, boolean isSyncing, long delayMs) {
     withdrawals.forget(id);
-    LogDirectory logDir = logs.logDirOf(id);
-    if (logDir != null) {
-      boolean deferred =
-          logs.moves().deferDeletion(id, home -> deleteDirectory(home, id, isSyncing, delayMs));
-      if (!deferred) {
-        logs.failedIn(logDir).forget(id, () -> deleteDirectory(logDir, id, isSyncing, delayMs));
-      }
+    ReplicaSlot slot = partitions.slots().of(id);
+    if (slot.state().defersDeletion()) {
+      slot.transitionToOrphaned();
+    } else {
+      deleteClosed(slot);
     }
   }
 
-  /**
-   * Deletes the partition directory once no move or reopening uses it. A new log may be waiting for
-   * its name.
-   */
-  private void deleteDirectory(LogDirectory logDir, LogId id, boolean isSyncing, long delayMs) {
+  private void closeAndDelete(ReplicaSlot slot) {
+    PartitionLog log = slot.replica().log();
+    slot.replica().stop();
+    try {
+      log.close(false);
+    } catch (IOException e) {
+      LOG.warn("Failed to close the log of {} before deleting it", slot.id(), e);
+    }
+    withdrawals.forget(slot.id());
+    delete(slot, holderOf(slot), log.isFlushing(), log.config().fileDeleteDelayMs());
+  }
+
+  /** Deletes a replica that has no open log, and whose directory no job uses any more. */
+  void deleteClosed(ReplicaSlot slot) {
+    deleteClosed(slot, holderOf(slot));
+  }
+
+  void deleteClosed(ReplicaSlot slot, List<LogDirectory> holders) {
+    delete(slot, holders, false, LogConfig.defaults().fileDeleteDelayMs());
+  }
+
+  /** Empty if the log directory is missing. The files are found as strays when it is back. */
+  private List<LogDirectory> holderOf(ReplicaSlot slot) {
+    LogDirectory logDir = logs.logDirOf(slot.id());
+    return logDir == null ? List.of() : List.of(logDir);
+  }
+
+  private void delete(
+      ReplicaSlot slot, List<LogDirectory> holders, boolean isSyncing, long delayMs) {
+    slot.transitionToDeleting();
+    if (holders.isEmpty()) {
+      newLogs.free(slot);
+      if (slot.successor() != null) {
+        newLogs.createPending();
+      }
+      return;
+    }
+    LogId id = slot.id();
     boolean topicExists = view.image().topics().getTopic(id.topicId()) != null;
-    logs.deletionIn(logDir)
-        .delete(new DirectoryDeletion.Deletion(id, topicExists, isSyncing, delayMs));
+    Join renamed = Join.of(holders.size(), () -> newLogs.free(slot));
+    for (LogDirectory logDir : holders) {
+      logs.deletionIn(logDir)
+          .delete(
+              new DirectoryDeletion.Deletion(id, topicExists, isSyncing, delayMs, renamed::arrive));
+    }
   }
 }

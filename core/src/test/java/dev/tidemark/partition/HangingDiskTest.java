@@ -1,13 +1,17 @@
 package dev.tidemark.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.log.Batches;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.manifest.LogEdit;
+import dev.tidemark.log.manifest.ManifestFile;
 import dev.tidemark.logdir.LogDirWork;
 import dev.tidemark.node.SimBroker;
 import dev.tidemark.node.SimClient;
 import dev.tidemark.node.SimExchange;
+import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.virtual.DiskFaults.Change;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;
@@ -254,7 +258,7 @@ class HangingDiskTest {
     broker.advanceMs(UNTIL_NOTICED_MS);
     endHang();
     broker.hold("repair");
-    broker.advanceMs(MAX_BACKOFF_MS); // the second attempt is about to open the log
+    broker.advanceMs(MAX_BACKOFF_MS); // a second attempt has begun
 
     broker.setControllerPaused(false);
     client().delete(deleted);
@@ -264,6 +268,39 @@ class HangingDiskTest {
 
     assertThat(topicsIn("b")).doesNotContain(deleted);
     assertThat(client().produce(lost.get(1), 1)).isEqualTo(Errors.NONE);
+  }
+
+  @Test
+  void aLogThatIsDeletedJustBeforeItsReopeningIsClosed() throws Exception {
+    String deleted = topicsIn("b").get(0);
+    PartitionLog log = broker.leader(deleted).log();
+    disk.faults().failNext(Change.WRITE, 0);
+    assertThat(client().produce(deleted, 1)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
+    broker.hold(PartitionLeader.SYNCS + " /b");
+    broker.advanceMs(1_000);
+
+    client().delete(deleted);
+    broker.release();
+    broker.advanceMs(1_000);
+
+    assertThat(topicsIn("b")).doesNotContain(deleted);
+    log.manifest().apply(new LogEdit.ExpectEnd(9));
+    assertThatThrownBy(log.manifest()::commit).hasMessageContaining("is closed");
+  }
+
+  @Test
+  void aFailedLogLeavesNoExpectedEndInTheDirectoryOfItsSuccessor() throws Exception {
+    String topic = topicsIn("b").get(0);
+    broker.hold("repair");
+    disk.faults().failNext(Change.WRITE, 0);
+    assertThat(client().produce(topic, 1)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
+    client().delete(topic);
+    assertThat(client().create(topic)).isEqualTo(Errors.NONE);
+    assertThat(topicsIn("b")).contains(topic);
+
+    broker.release();
+
+    assertThat(ManifestFile.read(broker.leader(topic).log().dir()).expectedEndOffset()).isZero();
   }
 
   @Test
