@@ -3,6 +3,7 @@ package dev.tidemark.logdir;
 import dev.tidemark.env.Background;
 import dev.tidemark.env.Directory;
 import dev.tidemark.log.LogId;
+import java.util.List;
 import java.util.function.Predicate;
 
 /**
@@ -11,6 +12,11 @@ import java.util.function.Predicate;
  * @param online false if the directory has failed
  * @param holds whether a partition is in the directory
  * @param work the directory's own queues, so that slow I/O delays no other directory
+ * @param waitingCopies the damaged replicas that wait for space here
  */
 public record LogDirStatus(
-    Directory directory, boolean online, Predicate<LogId> holds, Background work) {}
+    Directory directory,
+    boolean online,
+    Predicate<LogId> holds,
+    Background work,
+    List<WaitingCopy> waitingCopies) {}

@@ -43,6 +43,7 @@ public final class LogDirectory {
   private final Directory directory;
   private final CheckpointFiles checkpoint;
   private final JournalFiles journal;
+  private final CopySpace copySpace;
   private final Uuid directoryId;
   private final Set<String> partitionDirs;
   private final Set<String> futureLogs;
@@ -79,6 +80,7 @@ public final class LogDirectory {
     this.bootId = bootId;
     this.checkpoint = new CheckpointFiles(directory, bootId);
     this.journal = new JournalFiles(directory, this::checkpointedRecoveryPoint);
+    this.copySpace = new CopySpace(directory);
     this.directoryId = directoryId;
     this.partitionDirs = partitionDirs;
     this.futureLogs = futureLogs;
@@ -197,6 +199,10 @@ public final class LogDirectory {
 
   public JournalFiles journal() {
     return journal;
+  }
+
+  public CopySpace copySpace() {
+    return copySpace;
   }
 
   /** Restores the logs from the journal. Call before any is opened, with all log directories. */
@@ -524,6 +530,11 @@ public final class LogDirectory {
    * call, since without the entry recovery could mistake the damage for an interrupted write.
    */
   public void setAsideDamaged(LogId id) throws IOException {
+    if (holds(id) && !directory.exists(id.dirName()) && !directory.list().contains(id.dirName())) {
+      // An operator has deleted it. Only the listing tells that from an I/O error.
+      requireFormatted();
+      partitionDirs.remove(id.dirName());
+    }
     if (holds(id) && confirmOwner(id)) {
       String renamed = rename(id.dirName(), id.topicId(), DAMAGED_SUFFIX);
       LOG.warn(

@@ -54,7 +54,7 @@ public final class VolumeQueries {
         .setTopics(List.of()); // until the query succeeds
     dir.work()
         .run(
-            "room",
+            CopySpace.QUEUE,
             () -> Volume.of(dir.directory(), listsStrays),
             Reply.of(
                 volume -> {

@@ -9,6 +9,7 @@ import dev.tidemark.log.LogId;
 import dev.tidemark.logdir.LogDirWork;
 import dev.tidemark.logdir.LogDirectory;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.common.DirectoryId;
 import org.apache.kafka.common.Uuid;
@@ -22,7 +23,8 @@ import org.slf4j.LoggerFactory;
  * (docs/decisions/0020-a-damaged-replica-is-copied-anew.md). Owned by the data shard.
  *
  * <p>A replica is recreated only while another broker leads and after {@link ReplicaWithdrawals}
- * has removed it from ISR and ELR. Until then its files may be the best copy.
+ * has removed it from ISR and ELR. Until then its files may be the best copy. They are kept
+ * afterwards too, so the replica also waits for {@link SpaceForCopy}.
  */
 final class DamagedReplicas {
   private static final Logger LOG = LoggerFactory.getLogger(DamagedReplicas.class);
@@ -47,7 +49,7 @@ final class DamagedReplicas {
 
   /** Takes a replica offline until it is copied again. */
   void add(ReplicaSlot slot, boolean isDetached) {
-    slot.transitionToDamaged(new ReplicaSlot.Damage(isDetached));
+    slot.transitionToDamaged(new ReplicaSlot.Damage(isDetached, 0));
     schedule();
   }
 
@@ -79,12 +81,36 @@ final class DamagedReplicas {
     LogId id = slot.id();
     List<LogDirectory> logDirs =
         logs.logDirs().stream().filter(one -> one.holds(id) || one.isCheckpointed(id)).toList();
-    if (slot.state() == SlotState.DAMAGED
-        && canRecreate(slot)
-        && logs.onlineLogDirs().containsAll(logDirs)) {
-      slot.transitionToReplacing();
-      setAside(slot, logDirs);
+    BooleanSupplier mayStart = () -> canRecreate(slot) && logs.onlineLogDirs().containsAll(logDirs);
+    if (slot.state() == SlotState.DAMAGED && mayStart.getAsBoolean()) {
+      slot.transitionToMeasuring();
+      LogDirectory target = targetOf(slot);
+      if (target == null || (slot.damage().copyBytes() == 0 && logs.logDirOf(id) == null)) {
+        slot.transitionToReplacing(slot.damage()); // there is nothing to measure
+        setAside(slot, logDirs);
+      } else {
+        new SpaceForCopy(
+                timers,
+                logs,
+                partitions.slots(),
+                slot,
+                target,
+                mayStart,
+                () -> setAside(slot, logDirs))
+            .check();
+      }
     }
+  }
+
+  /** The assigned log directory if that is online, or else the one that has the files, or null. */
+  private @Nullable LogDirectory targetOf(ReplicaSlot slot) {
+    Uuid assigned = logs.roles().directory(requireNonNull(logs.roles().state(slot.id())));
+    for (LogDirectory logDir : logs.onlineLogDirs()) {
+      if (logDir.directoryId().equals(assigned)) {
+        return logDir;
+      }
+    }
+    return logs.logDirOf(slot.id());
   }
 
   private boolean canRecreate(ReplicaSlot slot) {

@@ -285,7 +285,8 @@ public final class HostedLogs implements MetadataListener {
                     logDir.directory(),
                     !failedIn(logDir).isLogDirFailed(),
                     logDir::holds,
-                    failedIn(logDir).work()))
+                    failedIn(logDir).work(),
+                    logDir.copySpace().waiting()))
         .toList();
   }
 

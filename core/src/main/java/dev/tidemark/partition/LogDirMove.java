@@ -11,6 +11,7 @@ import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PartitionFiles;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.Prefetch;
+import dev.tidemark.logdir.CopySpace;
 import dev.tidemark.logdir.FutureLog;
 import dev.tidemark.logdir.LogCloser;
 import dev.tidemark.logdir.LogDirCheckpoint;
@@ -74,6 +75,7 @@ final class LogDirMove {
   private final LogId id;
   private final LogDirectory from;
   private final LogDirectory to;
+  private final CopySpace.Claim space;
   private @Nullable FutureLog copy;
   private long copiedBytes;
   private long copiedTo;
@@ -94,6 +96,7 @@ final class LogDirMove {
     this.id = replica.log().id();
     this.from = from;
     this.to = to;
+    this.space = to.copySpace().newClaim();
   }
 
   private void transitionTo(State next) {
@@ -179,6 +182,7 @@ final class LogDirMove {
     if (checkEnded()) {
       return;
     }
+    space.setRemaining(replica.log().sizeInBytes());
     CopySource attempt = new CopySource(replica.log());
     inBackground(
         () -> {
@@ -253,6 +257,7 @@ final class LogDirMove {
       return; // a truncation may also be why the step has failed
     }
     copiedBytes = futureLog.sizeInBytes();
+    space.setRemaining(replica.log().sizeInBytes() - copiedBytes);
     copiedTo = futureLog.endOffset();
     if (failure != null) {
       fail(failure);
@@ -315,6 +320,7 @@ final class LogDirMove {
 
   private void finish() {
     ended = true;
+    space.release();
     moves.onEnded(this);
   }
 

@@ -41,8 +41,9 @@ public final class ReplicaSlot {
    * What copying a replica again needs to know.
    *
    * @param isDetached its log directory was removed from {@code log.dirs}; it may be intact there
+   * @param copyBytes the largest size measured of its files, which may be gone by now; 0 if unknown
    */
-  public record Damage(boolean isDetached) {}
+  public record Damage(boolean isDetached, long copyBytes) {}
 
   ReplicaSlot(ReplicaSlots slots, LogId id, @Nullable HostedReplica serving) {
     this.slots = slots;
@@ -140,8 +141,12 @@ public final class ReplicaSlot {
     transitionTo(SlotState.DAMAGED, () -> damage = found);
   }
 
-  public void transitionToReplacing() {
-    transitionTo(SlotState.REPLACING);
+  public void transitionToMeasuring() {
+    transitionTo(SlotState.MEASURING);
+  }
+
+  public void transitionToReplacing(Damage measured) {
+    transitionTo(SlotState.REPLACING, () -> damage = measured);
   }
 
   public void transitionToUnavailable() {

@@ -28,6 +28,8 @@ public enum SlotState {
   REOPENING,
   /** The files are damaged or missing. The replica waits for its withdrawal and for a leader. */
   DAMAGED,
+  /** The damaged replica checks that its new copy fits on the volume, until it does. */
+  MEASURING,
   /** The damaged files are being set aside, so that an empty log can follow the leader. */
   REPLACING,
   /** Only an operator can help: the log directory is missing, or a standalone log is damaged. */
@@ -52,7 +54,8 @@ public enum SlotState {
       case FAILING -> EnumSet.of(FAILED, ORPHANED);
       case FAILED -> EnumSet.of(REOPENING, DELETING);
       case REOPENING -> EnumSet.of(SERVING, FAILED, DAMAGED, UNAVAILABLE, ORPHANED);
-      case DAMAGED -> EnumSet.of(REPLACING, DELETING);
+      case DAMAGED -> EnumSet.of(MEASURING, DELETING);
+      case MEASURING -> EnumSet.of(DAMAGED, REPLACING, DELETING);
       case REPLACING -> EnumSet.of(FREE, DAMAGED, ORPHANED);
       case UNAVAILABLE, CLOSING, ORPHANED -> EnumSet.of(DELETING);
       case DELETING -> EnumSet.of(FREE);
@@ -67,7 +70,8 @@ public enum SlotState {
   /** Whether the replica is assigned here, and clients get KAFKA_STORAGE_ERROR. */
   public boolean isOffline() {
     return switch (this) {
-      case SWITCHING, FAILING, FAILED, REOPENING, DAMAGED, REPLACING, UNAVAILABLE -> true;
+      case SWITCHING, FAILING, FAILED, REOPENING, DAMAGED, MEASURING, REPLACING, UNAVAILABLE ->
+          true;
       case FREE, CLEARING, OPENING, SERVING, READ_ONLY, CLOSING, ORPHANED, DELETING -> false;
     };
   }
@@ -79,7 +83,7 @@ public enum SlotState {
 
   /** Whether the remedy is to copy the replica from its leader. */
   public boolean isDamaged() {
-    return this == DAMAGED || this == REPLACING;
+    return this == DAMAGED || this == MEASURING || this == REPLACING;
   }
 
   /** Whether a deletion must wait for a job that uses the directory. */

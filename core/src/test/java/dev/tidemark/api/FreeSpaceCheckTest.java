@@ -3,6 +3,7 @@ package dev.tidemark.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.Background;
+import dev.tidemark.env.Background.Work;
 import dev.tidemark.env.Reply;
 import dev.tidemark.logdir.LogDirStatus;
 import dev.tidemark.virtual.FakeShard;
@@ -34,7 +35,11 @@ class FreeSpaceCheckTest {
           }
         };
     return new LogDirStatus(
-        disk.root().directory(state), true, id -> false, state.equals("full") ? shard : failing);
+        disk.root().directory(state),
+        true,
+        id -> false,
+        state.equals("full") ? shard : failing,
+        List.of());
   }
 
   @ParameterizedTest

@@ -150,8 +150,9 @@ class ReplicaSlotTest {
       case FAILING -> slot.transitionToFailing();
       case FAILED -> slot.transitionToFailed(failure);
       case REOPENING -> slot.transitionToReopening();
-      case DAMAGED -> slot.transitionToDamaged(new ReplicaSlot.Damage(false));
-      case REPLACING -> slot.transitionToReplacing();
+      case DAMAGED -> slot.transitionToDamaged(new ReplicaSlot.Damage(false, 0));
+      case MEASURING -> slot.transitionToMeasuring();
+      case REPLACING -> slot.transitionToReplacing(new ReplicaSlot.Damage(false, 0));
       case UNAVAILABLE -> slot.transitionToUnavailable();
       case CLOSING -> slot.transitionToClosing();
       case ORPHANED -> slot.transitionToOrphaned();

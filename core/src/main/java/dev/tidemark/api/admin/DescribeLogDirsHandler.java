@@ -3,6 +3,7 @@ package dev.tidemark.api.admin;
 import dev.tidemark.env.Timers;
 import dev.tidemark.logdir.LogDirStatus;
 import dev.tidemark.logdir.VolumeQueries;
+import dev.tidemark.logdir.WaitingCopy;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
 import dev.tidemark.partition.LogDirMoveAccess;
@@ -83,6 +84,9 @@ public final class DescribeLogDirsHandler implements RequestHandler {
       DescribeLogDirsResult result = new DescribeLogDirsResult().setLogDir(dir.directory().path());
       if (dir.online()) {
         result.setTopics(topics(dir, requested, replicas, futures, withClosedBytes));
+        if (PrivateField.WAITING_COPIES.isIn(request.data(DescribeLogDirsRequestData.class))) {
+          WaitingCopy.putAll(dir.waitingCopies(), result);
+        }
       } else {
         result.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code());
       }

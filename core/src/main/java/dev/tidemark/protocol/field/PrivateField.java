@@ -255,6 +255,12 @@ public enum PrivateField {
       "DescribeLogDirsRequest DescribeLogDirsResponse.results",
       "request: empty; response: int32 count, then up to 20 names as UTF-8 lines",
       "The stray directories in a log directory, if it has any."),
+  WAITING_COPIES(
+      10_076,
+      Release.FOURTH,
+      "DescribeLogDirsRequest DescribeLogDirsResponse.results",
+      "request: empty; response: int64 needed bytes, int32 partition, uint8 length and UTF-8 topic, up to 20 times",
+      "The damaged replicas whose new copies do not fit in a log directory."),
   ELECTION_TARGET(
       10_080,
       Release.SECOND,

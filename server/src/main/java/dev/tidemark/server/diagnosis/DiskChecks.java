@@ -1,5 +1,7 @@
 package dev.tidemark.server.diagnosis;
 
+import dev.tidemark.env.SuggestedCommand;
+import dev.tidemark.logdir.WaitingCopy;
 import dev.tidemark.protocol.field.PrivateField;
 import dev.tidemark.server.contract.Finding.Severity;
 import dev.tidemark.server.survey.BrokerReport;
@@ -8,6 +10,7 @@ import dev.tidemark.server.survey.Survey;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsPartition;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
@@ -42,7 +45,30 @@ final class DiskChecks {
       } else if (usage.isLow()) {
         risks.add(full(Severity.WARNING, survey, id, usage));
       }
+      if (dir.errorCode() == Errors.NONE.code()) {
+        WaitingCopy.allIn(dir).forEach(copy -> found.add(waiting(id, dir, copy)));
+      }
     }
+  }
+
+  private static Observation waiting(int id, DescribeLogDirsResult dir, WaitingCopy copy) {
+    TopicPartition partition = new TopicPartition(copy.topic(), copy.partition());
+    return Observation.of(
+            Severity.CRITICAL,
+            "repair-needs-space",
+            partition.toString(),
+            "The replica on broker %d is damaged and offline. Copying it again needs %s free in %s, including other running copies; %s are free."
+                .formatted(
+                    id,
+                    Phrases.megabytes((double) copy.neededBytes()),
+                    dir.logDir(),
+                    Phrases.megabytes((double) dir.usableBytes())),
+            "Add space, or delete old -damaged directories. Or verify that the other replicas are intact, and then delete the directory %s on broker %d. The copy starts without a restart."
+                .formatted(partition, id),
+            SuggestedCommand.of("verify --partition " + copy.partition(), copy.topic(), ""))
+        .in(copy.topic())
+        .proving(new Fault.Replica(partition, id))
+        .groupedBy(id);
   }
 
   private static Observation finding(

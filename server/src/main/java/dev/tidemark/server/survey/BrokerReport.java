@@ -66,6 +66,7 @@ public record BrokerReport(
   private static List<DescribeLogDirsResult> logDirs(
       ClusterCalls calls, Node node, DescribeLogDirsRequestData request) throws IOException {
     PrivateField.STRAYS.putFlag(request);
+    PrivateField.WAITING_COPIES.putFlag(request);
     var response = (DescribeLogDirsResponseData) calls.call(node, request, ClusterCalls.TIMEOUT_MS);
     ClusterCalls.check("DescribeLogDirs", response.errorCode(), null);
     return response.results();

@@ -2,6 +2,7 @@ package dev.tidemark.server.diagnosis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.logdir.WaitingCopy;
 import dev.tidemark.monitor.ReplicaStatus;
 import dev.tidemark.replica.FollowerStatus;
 import dev.tidemark.replica.LeaderStatus;
@@ -29,9 +30,10 @@ class DoctorTest {
   }
 
   /** Broker 1's disk is 90% full, and broker 2 is down. */
-  private Diagnosis diagnose() {
+  private Diagnosis diagnose(WaitingCopy... waiting) {
     Node first = new Node(1, "", 0);
     var disk = new DescribeLogDirsResult().setTotalBytes(100).setUsableBytes(10);
+    WaitingCopy.putAll(List.of(waiting), disk);
     Survey survey =
         new Survey(
             true,
@@ -62,6 +64,18 @@ class DoctorTest {
         .hasSize(7)
         .endsWith("lost-tail: 20 more.", "In internal topics: 25 lost-tail.");
     assertThat(diagnosis.findings()).hasSize(52);
+  }
+
+  @Test
+  void aRepairThatWaitsForSpaceSaysHowMuchItNeedsAndWhatToDelete() {
+    assertThat(diagnose(new WaitingCopy("orders", 3, 700_000_000)).causes())
+        .filteredOn(cause -> cause.check().equals("repair-needs-space"))
+        .singleElement()
+        .satisfies(
+            cause -> {
+              assertThat(cause.message()).contains("needs 700");
+              assertThat(cause.remedy()).contains("delete the directory orders-3 on broker 1");
+            });
   }
 
   @Test
