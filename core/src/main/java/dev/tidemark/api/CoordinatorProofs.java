@@ -3,7 +3,7 @@ package dev.tidemark.api;
 import dev.tidemark.env.Clock;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.network.Request;
-import dev.tidemark.partition.PartitionRouter;
+import dev.tidemark.partition.request.PartitionRouter;
 import dev.tidemark.shard.Join;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -16,7 +16,7 @@ import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.env.Shard;
 import dev.tidemark.network.AccessRule;
 import dev.tidemark.network.HandlerRegistry;
-import dev.tidemark.partition.PartitionRouter;
+import dev.tidemark.partition.request.PartitionRouter;
 import dev.tidemark.transaction.WriteVerifier;
 import org.apache.kafka.common.protocol.ApiKeys;
 

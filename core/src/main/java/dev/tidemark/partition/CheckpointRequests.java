@@ -15,7 +15,7 @@ public final class CheckpointRequests {
     listener = newListener;
   }
 
-  void add(Runnable whenWritten) {
+  public void add(Runnable whenWritten) {
     waiting.add(whenWritten);
     listener.run();
   }

@@ -160,7 +160,7 @@ public final class Partitions implements LedPartitions {
   }
 
   /** The replica, or null if it is not hosted here. */
-  @Nullable HostedReplica replica(String topic, int partition) {
+  public @Nullable HostedReplica replica(String topic, int partition) {
     HostedTopic hosted = byName.get(topic);
     return hosted == null ? null : replica(hosted, partition);
   }
@@ -183,21 +183,21 @@ public final class Partitions implements LedPartitions {
   }
 
   /** Sets what creates pending logs, and what implements {@link #afterCreation}. */
-  void setLogFactory(
+  public void setLogFactory(
       Function<AssignedLog, @Nullable HostedReplica> factory, Consumer<Runnable> whenCreated) {
     replicaFactory = factory;
     afterCreation = whenCreated;
   }
 
-  void setDeferredRoles(Consumer<HostedReplica> applyIfDeferred) {
+  public void setDeferredRoles(Consumer<HostedReplica> applyIfDeferred) {
     deferredRoles = applyIfDeferred;
   }
 
   /**
-   * Gives a replica its new role now if that waits for a later slice of {@link ReplicaUpdates}.
+   * Gives a replica its new role now if that waits for a later slice of {@code ReplicaUpdates}.
    * Must not be called from a callback of the replica, since its role may end.
    */
-  void applyDeferredRole(String topic, int partition) {
+  public void applyDeferredRole(String topic, int partition) {
     HostedReplica replica = replica(topic, partition);
     if (replica != null) {
       deferredRoles.accept(replica);
@@ -212,7 +212,7 @@ public final class Partitions implements LedPartitions {
   /**
    * Adds a pending partition, which is created on first access or by {@link #createNextPending}.
    */
-  void addPending(AssignedLog log) {
+  public void addPending(AssignedLog log) {
     HostedTopic topic = topic(log.id());
     topic.addPending(log);
     if (topicsWithPending.peekLast() != topic) {
@@ -221,7 +221,7 @@ public final class Partitions implements LedPartitions {
   }
 
   /** Creates the next pending partition. Returns false if there is none. */
-  boolean createNextPending() {
+  public boolean createNextPending() {
     HostedTopic topic = topicsWithPending.peek();
     while (topic != null && !topic.hasPending()) {
       topicsWithPending.remove();
@@ -349,7 +349,7 @@ public final class Partitions implements LedPartitions {
   }
 
   /** Cancels the creation of a partition, if it is pending. */
-  void removePending(LogId id) {
+  public void removePending(LogId id) {
     HostedTopic hosted = byId.get(id.topicId());
     if (hosted != null) {
       hosted.removePending(id.partition());
@@ -395,7 +395,7 @@ public final class Partitions implements LedPartitions {
   }
 
   /** Removes a topic. Returns the slots of its hosted replicas, which are now closing. */
-  List<ReplicaSlot> removeTopic(Uuid topicId) {
+  public List<ReplicaSlot> removeTopic(Uuid topicId) {
     HostedTopic hosted = byId.get(topicId);
     if (hosted == null) {
       return List.of();

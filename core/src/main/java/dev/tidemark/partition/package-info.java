@@ -1,6 +1,4 @@
-/**
- * The replicas of one data shard: opens, fails, moves and deletes them as the metadata requires.
- */
+/** A shard's replicas, and the state of each partition directory name. */
 @NullMarked
 package dev.tidemark.partition;
 

@@ -2,8 +2,8 @@ package dev.tidemark.share;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.tidemark.partition.OffsetQuery;
-import dev.tidemark.partition.PartitionRouter;
+import dev.tidemark.partition.request.OffsetQuery;
+import dev.tidemark.partition.request.PartitionRouter;
 import dev.tidemark.peer.BrokerRequests;
 import dev.tidemark.peer.InterBroker;
 import java.util.ArrayList;

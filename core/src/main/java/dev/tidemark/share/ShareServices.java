@@ -6,7 +6,7 @@ import dev.tidemark.group.ShareCoordination;
 import dev.tidemark.metadata.EffectiveConfigs;
 import dev.tidemark.metadata.GroupConfigs;
 import dev.tidemark.metadata.MetadataView;
-import dev.tidemark.partition.PartitionRouter;
+import dev.tidemark.partition.request.PartitionRouter;
 import dev.tidemark.peer.InterBroker;
 import dev.tidemark.records.RecordAccess;
 import dev.tidemark.topic.AutoTopicCreation;

@@ -2,7 +2,7 @@ package dev.tidemark.share;
 
 import dev.tidemark.group.Detour;
 import dev.tidemark.group.ShareCoordination;
-import dev.tidemark.partition.PartitionRouter;
+import dev.tidemark.partition.request.PartitionRouter;
 import dev.tidemark.peer.BrokerQueues;
 import dev.tidemark.peer.InterBroker;
 import dev.tidemark.topic.AutoTopicCreation;

@@ -12,7 +12,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import dev.tidemark.partition.PartitionRouter;
+import dev.tidemark.partition.request.PartitionRouter;
 import java.util.Arrays;
 import java.util.stream.Stream;
 
@@ -53,24 +53,27 @@ class ModuleTableTest {
       membership:     BASE controller config network freshness
       replication:    BASE config membership freshness
       link:           BASE config membership freshness
-      partition:      BASE logdir membership replication freshness
-      maintenance:    BASE config logdir replication partition
-      scrub:          BASE config logdir metrics network partition
+      partition:      BASE logdir
+      partition.move: BASE logdir membership partition
+      partition.hosting: BASE logdir membership replication partition partition.move
+      partition.request: BASE logdir replication freshness partition
+      maintenance:    BASE config logdir replication partition partition.move partition.hosting
+      scrub:          BASE config logdir metrics network partition partition.hosting
       compare:        BASE config membership metrics network partition
       monitor:        BASE compare controller group link metrics network partition scrub
-      records:        metadata freshness partition
+      records:        metadata freshness partition.request
       topic:          metadata controller config
-      share:          log replica metadata metrics freshness partition peer group records topic
-      api:            acl metadata controller config network logdir membership partition topic
+      share:          log replica metadata metrics freshness partition partition.request peer group records topic
+      api:            acl metadata controller config network logdir membership partition partition.request topic
       api.access:     acl api compare network scrub
-      api.produce:    log metadata api network partition transaction
-      api.fetch:      acl metadata api network partition
+      api.produce:    log metadata api network partition.request transaction
+      api.fetch:      acl metadata api network partition.request
       api.share:      acl metadata api network share
       api.group:      acl metadata api network group topic
-      api.transaction: metadata api network partition group transaction
+      api.transaction: metadata api network partition.request group transaction
       api.cluster:    acl quorum metadata api network controller topic
       api.controller: quorum metadata api network controller
-      api.admin:      log metadata api network controller config logdir partition topic
+      api.admin:      log metadata api network controller config logdir partition partition.move partition.request topic
       """;
 
   @ArchTest

@@ -8,6 +8,7 @@ import dev.tidemark.log.LogId;
 import dev.tidemark.logdir.AssignedLog;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.partition.request.LocalPartitions;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.virtual.VirtualDisk;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package dev.tidemark.api.admin;
 import dev.tidemark.api.PendingResults;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
-import dev.tidemark.partition.LogDirMoveAccess;
+import dev.tidemark.partition.move.LogDirMoveAccess;
 import dev.tidemark.shard.ShardCalls;
 import java.util.LinkedHashMap;
 import java.util.Map;

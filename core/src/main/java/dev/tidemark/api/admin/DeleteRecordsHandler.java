@@ -2,7 +2,7 @@ package dev.tidemark.api.admin;
 
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
-import dev.tidemark.partition.PartitionRouter;
+import dev.tidemark.partition.request.PartitionRouter;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 
 /** DeleteRecords: responds once the replicas have raised their log start offsets (KIP-107). */

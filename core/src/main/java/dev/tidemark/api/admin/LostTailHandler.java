@@ -3,7 +3,7 @@ package dev.tidemark.api.admin;
 import dev.tidemark.env.Reply;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
-import dev.tidemark.partition.LostTailAccess;
+import dev.tidemark.partition.request.LostTailAccess;
 import dev.tidemark.protocol.field.LostTailField;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;

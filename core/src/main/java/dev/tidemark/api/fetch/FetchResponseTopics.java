@@ -1,6 +1,6 @@
 package dev.tidemark.api.fetch;
 
-import dev.tidemark.partition.PartitionFetch;
+import dev.tidemark.partition.request.PartitionFetch;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;

@@ -1,7 +1,7 @@
 package dev.tidemark.api.fetch;
 
-import dev.tidemark.partition.FetchResult;
-import dev.tidemark.partition.PartitionFetch;
+import dev.tidemark.partition.request.FetchResult;
+import dev.tidemark.partition.request.PartitionFetch;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.tidemark.api.fetch;
 
-import dev.tidemark.partition.PartitionFetch;
+import dev.tidemark.partition.request.PartitionFetch;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;

@@ -3,7 +3,7 @@ package dev.tidemark.api.produce;
 import dev.tidemark.api.PendingResults;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
-import dev.tidemark.partition.PartitionRouter;
+import dev.tidemark.partition.request.PartitionRouter;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;

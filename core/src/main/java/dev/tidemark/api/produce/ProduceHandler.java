@@ -4,7 +4,7 @@ import dev.tidemark.api.CurrentLeaders;
 import dev.tidemark.env.Timers;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
-import dev.tidemark.partition.PartitionRouter;
+import dev.tidemark.partition.request.PartitionRouter;
 import dev.tidemark.transaction.WriteVerifier;
 import org.apache.kafka.common.errors.InvalidRequiredAcksException;
 import org.apache.kafka.common.message.ProduceRequestData;

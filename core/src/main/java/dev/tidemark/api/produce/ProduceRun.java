@@ -2,12 +2,12 @@ package dev.tidemark.api.produce;
 
 import dev.tidemark.api.CheckedTopic;
 import dev.tidemark.network.Request;
-import dev.tidemark.partition.Append;
-import dev.tidemark.partition.AppendListener;
-import dev.tidemark.partition.PartitionRouter;
-import dev.tidemark.partition.ProduceBatch;
-import dev.tidemark.partition.ProduceOptions;
-import dev.tidemark.partition.TransactionalWrite;
+import dev.tidemark.partition.request.Append;
+import dev.tidemark.partition.request.AppendListener;
+import dev.tidemark.partition.request.PartitionRouter;
+import dev.tidemark.partition.request.ProduceBatch;
+import dev.tidemark.partition.request.ProduceOptions;
+import dev.tidemark.partition.request.TransactionalWrite;
 import dev.tidemark.protocol.batch.DecompressionBudget;
 import dev.tidemark.protocol.request.ReceivedRequest;
 import dev.tidemark.transaction.WriteVerifier;

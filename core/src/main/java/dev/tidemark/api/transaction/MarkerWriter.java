@@ -1,7 +1,7 @@
 package dev.tidemark.api.transaction;
 
 import dev.tidemark.group.GroupCoordination;
-import dev.tidemark.partition.PartitionRouter;
+import dev.tidemark.partition.request.PartitionRouter;
 import dev.tidemark.protocol.batch.TransactionMarker;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;

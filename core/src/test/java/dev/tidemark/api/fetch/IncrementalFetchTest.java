@@ -2,12 +2,12 @@ package dev.tidemark.api.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.partition.ConsumerFetch;
-import dev.tidemark.partition.FetchReader;
-import dev.tidemark.partition.FetchResult;
-import dev.tidemark.partition.LocalPartitions;
-import dev.tidemark.partition.PartitionFetch;
-import dev.tidemark.partition.PartitionRouter;
+import dev.tidemark.partition.request.ConsumerFetch;
+import dev.tidemark.partition.request.FetchReader;
+import dev.tidemark.partition.request.FetchResult;
+import dev.tidemark.partition.request.LocalPartitions;
+import dev.tidemark.partition.request.PartitionFetch;
+import dev.tidemark.partition.request.PartitionRouter;
 import dev.tidemark.replica.CommittedPartition;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.shard.ShardPlacement.Share;

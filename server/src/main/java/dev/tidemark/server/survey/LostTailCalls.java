@@ -1,6 +1,6 @@
 package dev.tidemark.server.survey;
 
-import dev.tidemark.partition.LostTailAccess;
+import dev.tidemark.partition.request.LostTailAccess;
 import dev.tidemark.protocol.field.LostTailField;
 import dev.tidemark.protocol.field.LostTailField.Call;
 import dev.tidemark.replica.LostTailEntry;

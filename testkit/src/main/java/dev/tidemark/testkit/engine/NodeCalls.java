@@ -1,7 +1,7 @@
 package dev.tidemark.testkit.engine;
 
 import dev.tidemark.env.OutboundFrame;
-import dev.tidemark.partition.LostTailAccess;
+import dev.tidemark.partition.request.LostTailAccess;
 import dev.tidemark.protocol.AdminErrors;
 import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.protocol.RequestEncoder;

@@ -1,0 +1,5 @@
+/** Moving a replica to another log directory. */
+@NullMarked
+package dev.tidemark.partition.move;
+
+import org.jspecify.annotations.NullMarked;

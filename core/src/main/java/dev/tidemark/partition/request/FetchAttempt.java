@@ -1,0 +1,294 @@
+package dev.tidemark.partition.request;
+
+import dev.tidemark.log.AbortedTxn;
+import dev.tidemark.log.LogOffsetOutOfRangeException;
+import dev.tidemark.log.LogRead;
+import dev.tidemark.partition.Partitions;
+import dev.tidemark.protocol.FileRecords;
+import dev.tidemark.protocol.LegacyErrors;
+import dev.tidemark.protocol.request.ReceivedRequest;
+import dev.tidemark.replica.PartitionFollower;
+import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.replica.PartitionReplica;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One pass over the partitions of a consumer fetch, which reads what is available now. The first
+ * batch is returned even if it exceeds the size limits, so that the consumer always makes progress.
+ * The limits apply to the rest.
+ */
+final class FetchAttempt {
+  /** Gives a leader without a lease time for a round, and keeps its consumers from spinning. */
+  private static final long PROOF_WAIT_MS = 250;
+
+  /** One partition's part of the response. */
+  record Part(PartitionData data, @Nullable PartitionReplica partition) {}
+
+  private final Partitions partitions;
+  private final FetchReader reader;
+  private final ReplicaSelector selector;
+  private final Function<PartitionReplica, Errors> staleness;
+  private final boolean mayExceed;
+  private final List<Part> parts = new ArrayList<>();
+  private int bytesLeft;
+  private int bytes;
+  private boolean respondNow;
+  private boolean needsLease;
+  private boolean hasUnprovenLeader;
+
+  FetchAttempt(
+      Partitions partitions,
+      ConsumerFetch fetch,
+      ReplicaSelector selector,
+      Function<PartitionReplica, Errors> staleness) {
+    this.staleness = staleness;
+    this.partitions = partitions;
+    this.bytesLeft = fetch.maxBytes();
+    this.mayExceed = fetch.mayExceed();
+    this.reader = fetch.reader();
+    this.selector = selector;
+  }
+
+  List<Part> parts() {
+    return parts;
+  }
+
+  /** Bytes of records found. */
+  int bytes() {
+    return bytes;
+  }
+
+  /** Whether the response must not wait for more data, as after an error or a divergence. */
+  boolean respondNow() {
+    return respondNow;
+  }
+
+  /** How long the fetch may wait for more data before it is read again. */
+  long maxWaitMs(ConsumerFetch fetch) {
+    return hasUnprovenLeader ? Math.min(PROOF_WAIT_MS, fetch.maxWaitMs()) : fetch.maxWaitMs();
+  }
+
+  /** The number of bytes that the remaining partitions may add to the response. */
+  int bytesLeft() {
+    return bytesLeft;
+  }
+
+  /** Reads these partitions after those of earlier calls, which may have been in other events. */
+  void readAll(List<PartitionFetch> requested) {
+    boolean holdsLease = partitions.mayServe();
+    boolean isStrict = partitions.proofs().isStrict();
+    for (PartitionFetch one : requested) {
+      PartitionReplica role = one.key().roleIn(partitions);
+      boolean leads = role instanceof PartitionLeader;
+      boolean isUnproven =
+          role instanceof PartitionLeader leader
+              && !holdsLease
+              && !mayReadWithoutLease(one, leader);
+      needsLease |= leads && !isUnproven && isStrict;
+      hasUnprovenLeader |= isUnproven;
+      PartitionReplica partition = (leads ? !isUnproven : reader.readsFollowers()) ? role : null;
+      PartitionData data = readOrRelease(one, partition);
+      data.setErrorCode(LegacyErrors.forFetch(data.errorCode(), reader.version()));
+      respondNow |=
+          (data.errorCode() != Errors.NONE.code() && (isStrict || !isUnproven))
+              || FetchResponse.isDivergingEpoch(data)
+              || FetchResponse.isPreferredReplica(data);
+      parts.add(new Part(data, partition));
+    }
+  }
+
+  /** Releases the records of an attempt that is not sent. */
+  void release() {
+    for (Part part : parts) {
+      if (part.data().records() instanceof FileRecords records) {
+        records.release();
+      }
+    }
+    parts.clear();
+  }
+
+  private PartitionData readOrRelease(PartitionFetch one, @Nullable PartitionReplica partition) {
+    try {
+      return read(one, partition);
+    } catch (RuntimeException e) {
+      release();
+      throw e;
+    }
+  }
+
+  /** A consumer that is ahead may come from a successor, and must not reset or truncate. */
+  private boolean mayReadWithoutLease(PartitionFetch requested, PartitionLeader leader) {
+    return partitions.proofs().mayServe(leader)
+        && requested.fetchOffset() <= leader.log().logEndOffset()
+        && (requested.lastFetchedEpoch() <= leader.leaderEpoch() || leader.link().isMirror());
+  }
+
+  private Errors missing(PartitionFetch requested) {
+    PartitionFetch.Key key = requested.key();
+    String topic = reader.knowsTopicIds() ? partitions.topicName(key.topicId()) : key.topic();
+    return topic == null
+        ? Errors.UNKNOWN_TOPIC_ID
+        : partitions.missing(topic, key.partition(), requested.leaderEpoch());
+  }
+
+  private PartitionData read(PartitionFetch requested, @Nullable PartitionReplica partition) {
+    int index = requested.key().partition();
+    if (partition == null) {
+      return FetchResponse.partitionResponse(index, missing(requested));
+    }
+    Errors wrongEpoch = partition.checkEpoch(requested.leaderEpoch());
+    if (wrongEpoch != Errors.NONE) {
+      return errorResponse(index, wrongEpoch);
+    }
+    Errors tooStale = staleness.apply(partition);
+    if (tooStale != Errors.NONE) {
+      return errorResponse(index, tooStale)
+          .setPreferredReadReplica(preferredReplicaIfStale(partition));
+    }
+    try {
+      return readLog(requested, partition);
+    } catch (LogOffsetOutOfRangeException e) {
+      return errorResponse(index, Errors.OFFSET_OUT_OF_RANGE);
+    } catch (IOException e) {
+      partition.log().failureLog().warn("Read at " + requested.fetchOffset(), e);
+      return errorResponse(index, Errors.KAFKA_STORAGE_ERROR);
+    }
+  }
+
+  private int preferredReplicaIfStale(PartitionReplica stale) {
+    return reader.mayStayAtFollower() && stale instanceof PartitionFollower follower
+        ? follower.leaderId()
+        : FetchResponse.INVALID_PREFERRED_REPLICA_ID;
+  }
+
+  private static PartitionData errorResponse(int index, Errors error) {
+    return FetchResponse.partitionResponse(index, error).setAbortedTransactions(null);
+  }
+
+  private PartitionData readLog(PartitionFetch requested, PartitionReplica partition)
+      throws LogOffsetOutOfRangeException, IOException {
+    int preferred = preferredReadReplica(requested, partition);
+    if (preferred != ReplicaSelector.HERE) {
+      return redirectTo(preferred, requested, partition);
+    }
+    if (partition instanceof PartitionFollower || partition.link().isMirror()) {
+      Errors offsetError =
+          partition.isAheadOfMirror(requested.lastFetchedEpoch())
+              ? Errors.OFFSET_NOT_AVAILABLE
+              : partition.checkConsumerOffset(requested.fetchOffset());
+      if (offsetError != Errors.NONE) {
+        return errorResponse(requested.key().partition(), offsetError);
+      }
+    }
+    long lastStableOffset = partition.lastStableOffset();
+    PartitionData data =
+        new PartitionData()
+            .setPartitionIndex(requested.key().partition())
+            .setHighWatermark(partition.highWatermark())
+            .setLastStableOffset(lastStableOffset);
+    if (requested.lastFetchedEpoch() >= 0 && Divergence.fill(requested, partition.log(), data)) {
+      return data.setAbortedTransactions(null);
+    }
+    long end = reader.readCommitted() ? lastStableOffset : partition.highWatermark();
+    int limit = Math.min(requested.maxBytes(), bytesLeft);
+    LogRead read =
+        partition.log().read(requested.fetchOffset(), limit, mayExceed && bytes == 0, end);
+    data.setLogStartOffset(read.logStartOffset())
+        .setAbortedTransactions(reader.readCommitted() ? abortedIn(read, partition) : null);
+    // If the size limits kept readable records out of the response, there is no point in waiting
+    // for more.
+    respondNow |= read.nextOffset() < end && (read.slice() != null || bytes > 0);
+    if (read.slice() == null) {
+      data.setRecords(ReceivedRequest.NO_RECORDS);
+    } else {
+      bytes += read.length();
+      bytesLeft = Math.max(0, bytesLeft - read.length());
+      data.setRecords(new FileRecords(read.slice()));
+    }
+    return data;
+  }
+
+  private int preferredReadReplica(PartitionFetch requested, PartitionReplica partition) {
+    return reader.readsFollowers()
+            && !reader.rack().isEmpty()
+            && partition instanceof PartitionLeader leader
+        ? selector.choose(leader, requested.fetchOffset(), reader.rack())
+        : ReplicaSelector.HERE;
+  }
+
+  /** A response without records that redirects the consumer to its preferred read replica. */
+  private static PartitionData redirectTo(
+      int broker, PartitionFetch requested, PartitionReplica partition) {
+    return new PartitionData()
+        .setPartitionIndex(requested.key().partition())
+        .setPreferredReadReplica(broker)
+        .setHighWatermark(partition.highWatermark())
+        .setLastStableOffset(partition.lastStableOffset())
+        .setLogStartOffset(partition.log().logStartOffset())
+        .setAbortedTransactions(null)
+        .setRecords(ReceivedRequest.NO_RECORDS);
+  }
+
+  /**
+   * The aborted transactions that overlap the read. If they cannot be read, the records are
+   * released, since they must not be served without that list.
+   */
+  private static List<AbortedTransaction> abortedIn(LogRead read, PartitionReplica partition)
+      throws IOException {
+    try {
+      return aborted(partition, read.startOffset(), read.nextOffset());
+    } catch (IOException | RuntimeException e) {
+      if (read.slice() != null) {
+        read.slice().release();
+      }
+      throw e;
+    }
+  }
+
+  private static List<AbortedTransaction> aborted(
+      PartitionReplica partition, long startOffset, long endOffsetExclusive) throws IOException {
+    List<AbortedTransaction> aborted = new ArrayList<>(0);
+    if (endOffsetExclusive > startOffset) {
+      for (AbortedTxn txn : partition.log().abortedTransactions(startOffset, endOffsetExclusive)) {
+        aborted.add(
+            new AbortedTransaction()
+                .setProducerId(txn.producerId())
+                .setFirstOffset(txn.firstOffset()));
+      }
+    }
+    return aborted;
+  }
+
+  static void count(
+      Partitions partitions, @Nullable PartitionReplica replica, boolean ok, int bytes) {
+    if (replica != null) {
+      replica.countFetch(ok, bytes);
+    } else {
+      partitions.stats().countFetch(ok, bytes);
+    }
+  }
+
+  /**
+   * Returns the result, which takes ownership of the records. Also counts them in the topic
+   * metrics, unless this is one shard's part of a fetch and so may still be dropped.
+   */
+  FetchResult complete(ConsumerFetch fetch) {
+    List<PartitionData> read = new ArrayList<>(parts.size());
+    for (Part part : parts) {
+      read.add(part.data());
+      if (!fetch.partial()) {
+        boolean ok = part.data().errorCode() == Errors.NONE.code();
+        count(partitions, part.partition(), ok, FetchResponse.recordsSize(part.data()));
+      }
+    }
+    return new FetchResult(read, needsLease, respondNow || hasUnprovenLeader);
+  }
+}

@@ -1,0 +1,45 @@
+package dev.tidemark.partition.request;
+
+import dev.tidemark.protocol.field.ReadPointField;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The consumer behind a fetch, and what it supports.
+ *
+ * @param readCommitted whether it reads only up to the last stable offset
+ * @param version the version of its Fetch request
+ * @param rack its rack; empty if it sent none
+ * @param urgent whether it waits for particular records, as the client library does
+ */
+public record FetchReader(boolean readCommitted, short version, String rack, boolean urgent) {
+  private static final short FIRST_VERSION_WITH_RACK = 11;
+  private static final short FIRST_VERSION_WITH_TOPIC_ID = 13;
+
+  public static FetchReader of(FetchRequestData request, short version, @Nullable String clientId) {
+    return new FetchReader(
+        request.isolationLevel() == IsolationLevel.READ_COMMITTED.id(),
+        version,
+        request.rackId(),
+        ReadPointField.isImpliedBy(clientId));
+  }
+
+  boolean knowsTopicIds() {
+    return version >= FIRST_VERSION_WITH_TOPIC_ID;
+  }
+
+  /**
+   * Whether the consumer may keep fetching from a follower after an error. librdkafka 2.0, which
+   * sends Fetch version 11, retries at its preferred read replica for five minutes unless the
+   * response names another replica.
+   */
+  boolean mayStayAtFollower() {
+    return version == FIRST_VERSION_WITH_RACK && !rack.isEmpty();
+  }
+
+  /** Whether the consumer may read from a follower, and be redirected to one (KIP-392). */
+  boolean readsFollowers() {
+    return version >= FIRST_VERSION_WITH_RACK;
+  }
+}
