@@ -200,7 +200,12 @@ final class Comparison {
           waitedMs / 1000);
     }
     patienceMs = 0;
-    skipTo(query.startOffset());
+    release();
+    // A damaged batch also stops a cleaner, and can be repaired only before the follower is needed.
+    compare(
+        DigestQuery.ofBatches(query.startOffset(), query.endOffset(), endOffset).forPart(0),
+        this::nextWindow,
+        (own, reply) -> skipTo(query.startOffset()));
   }
 
   /** A known difference may be in the skipped range, and a match would erase it. */

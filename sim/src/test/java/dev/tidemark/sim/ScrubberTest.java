@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
+import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.manifest.CompactionMark;
+import dev.tidemark.log.manifest.LogEdit;
 import dev.tidemark.scrub.DamagedRange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -302,7 +305,7 @@ class ScrubberTest {
       write(key);
     }
     write(RECORDS);
-    cluster.configure(ConfigResource.Type.BROKER, "1", "log.cleaner.backoff.ms", "86400000");
+    cluster.configure(ConfigResource.Type.BROKER, "1", "log.cleaner.io.max.bytes.per.second", "1");
     cluster.runForMs(PASS_MS);
     cluster.configure(ConfigResource.Type.TOPIC, TOPIC, "cleanup.policy", "compact,delete");
     cluster.runForMs(5_000);
@@ -546,7 +549,13 @@ class ScrubberTest {
       damageLastBatch(1);
     }
     cluster.broker(2).start();
-    cluster.runForMs(20_000);
+    cluster.runForMs(10_000);
+    // As if the mark had arrived just before the link was cut.
+    CompactionMark mark = cluster.role(1, TOPIC).log().compaction().current().mark();
+    PartitionLog intact = cluster.role(2, TOPIC).log();
+    intact.manifest().apply(new LogEdit.RaiseMark(mark));
+    cluster.broker(2).onDataShard(() -> intact.compaction().wakeCleaner());
+    cluster.runForMs(10_000);
     cluster.heal();
     cluster.runForMs(40_000);
     assertThat(cluster.awaitResult(cluster.produce(1, TOPIC, -1, 1_000, "v")))

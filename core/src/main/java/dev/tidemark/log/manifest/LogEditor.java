@@ -25,7 +25,7 @@ public final class LogEditor {
    */
   private volatile @Nullable ReplicaManifest durable;
 
-  private boolean isClosed;
+  private volatile boolean isClosed;
 
   /** Does no I/O. {@code opening} describes the log when the manifest is first needed. */
   public LogEditor(Directory dir, Supplier<LogEdit.Open> opening) {
@@ -116,7 +116,20 @@ public final class LogEditor {
   }
 
   /** Waits for a running commit and rejects later ones, since another log may get the directory. */
-  public synchronized void close() {
+  public void close() {
+    if (!isClosed) {
+      rejectCommits();
+      awaitCommit();
+    }
+  }
+
+  /** The half of {@link #close} that does not block. {@link #awaitCommit} must follow. */
+  public void rejectCommits() {
     isClosed = true;
+  }
+
+  /** Blocks while a commit runs, and returns whether all edits are durable. */
+  public synchronized boolean awaitCommit() {
+    return isCommitted();
   }
 }

@@ -1,14 +1,17 @@
 package dev.tidemark.partition.hosting;
 
+import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.manifest.LogEditor;
 import dev.tidemark.logdir.DirectoryDeletion;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.partition.Partitions;
 import dev.tidemark.partition.ReplicaSlot;
+import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.shard.Join;
 import java.io.IOException;
 import java.util.List;
@@ -116,13 +119,28 @@ final class ReplicaDeletion {
   private void closeAndDelete(ReplicaSlot slot) {
     PartitionLog log = slot.replica().log();
     slot.replica().stop();
+    LogEditor manifest = log.manifest();
+    manifest.rejectCommits();
+    boolean isCommitting = !manifest.isCommitted();
+    if (isCommitting) { // the rename waits for that sync, and the shard does not
+      holderOf(slot)
+          .forEach(
+              logDir ->
+                  logs.failedIn(logDir)
+                      .work()
+                      .run(
+                          PartitionReplica.SYNCS,
+                          manifest::awaitCommit,
+                          Reply.whenDone(failure -> {})));
+    }
     try {
       log.close(false);
     } catch (IOException e) {
       LOG.warn("Failed to close the log of {} before deleting it", slot.id(), e);
     }
     withdrawals.forget(slot.id());
-    delete(slot, holderOf(slot), log.isFlushing(), log.config().fileDeleteDelayMs());
+    delete(
+        slot, holderOf(slot), log.isFlushing() || isCommitting, log.config().fileDeleteDelayMs());
   }
 
   /** Deletes a replica that has no open log, and whose directory no job uses any more. */

@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.tidemark.env.Directory;
 import dev.tidemark.virtual.VirtualDisk;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class ManifestFileTest {
@@ -98,5 +100,25 @@ class ManifestFileTest {
       times = times.with(new PassTimes.Pass(now, now), purgedBelow);
     }
     assertThat(times.passes()).hasSizeLessThanOrEqualTo(PassTimes.MAX_PASSES);
+  }
+
+  @Test
+  void theShardCanCloseAnEditorWhileAnotherThreadSyncsIt() throws IOException {
+    LogEditor editor = open(false);
+    editor.apply(new LogEdit.SetStart(5));
+    disk.faults()
+        .syncCost(
+            bytes ->
+                assertThat(
+                        CompletableFuture.runAsync(
+                            () -> {
+                              editor.rejectCommits();
+                              editor.close();
+                            }))
+                    .succeedsWithin(Duration.ofSeconds(60)));
+
+    editor.commit();
+
+    assertThat(editor.awaitCommit()).isTrue();
   }
 }
