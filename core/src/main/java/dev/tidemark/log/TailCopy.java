@@ -22,6 +22,9 @@ public final class TailCopy {
 
   private static final int PART_BYTES = 1 << 20;
 
+  /** A copy leaves as much space free as it takes, up to this, for the disk's other logs. */
+  private static final long MAX_HEADROOM_BYTES = 64 << 20;
+
   private final PartitionLog log;
   private final Directory dir;
   private final String name;
@@ -37,6 +40,7 @@ public final class TailCopy {
   private long recordsBelow;
   private long bytes;
   private long keptBytes;
+  private long bytesLeft;
   private boolean full;
   private boolean hasData;
 
@@ -83,6 +87,7 @@ public final class TailCopy {
       return null;
     }
     try {
+      bytesLeft = log.bytesBetween(nextOffset, log.logEndOffset());
       LogRead read = log.read(nextOffset, PART_BYTES, true, log.logEndOffset());
       nextOffset = read.nextOffset();
       return read.slice(); // null if only an offset gap remains
@@ -101,11 +106,24 @@ public final class TailCopy {
     }
     int keep = count(batches.flip());
     if (keep > 0) {
+      requireSpace(Math.min(bytesLeft, maxBytes - keptBytes));
       try (LogFile file = dir.open(temporaryName(), OpenMode.READ_WRITE)) {
         file.truncate(keptBytes);
         file.write(batches.limit(keep).position(0), keptBytes);
       }
       keptBytes += keep;
+    }
+  }
+
+  /** Runs before each part, since other copies and appends take space meanwhile. */
+  private void requireSpace(long bytesToSave) throws IOException {
+    long neededBytes = bytesToSave + Math.min(bytesToSave, MAX_HEADROOM_BYTES);
+    long usableBytes = dir.usableBytes();
+    if (usableBytes < neededBytes) {
+      // The first words make this a Shortage.DISK_SPACE.
+      throw new IOException(
+          "No space left for a lost tail in %s: it needs %d free bytes, and the volume has %d"
+              .formatted(dir.path(), neededBytes, usableBytes));
     }
   }
 

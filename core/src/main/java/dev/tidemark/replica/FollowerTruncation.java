@@ -33,6 +33,8 @@ final class FollowerTruncation {
   /** The backoff after a failure, such as a lost tail that does not fit on the disk. */
   private static final long RETRY_MS = 1_000;
 
+  private static final long SPACE_WARNING_INTERVAL_MS = 300_000;
+
   private enum State {
     IDLE,
     KEEPING_TAIL,
@@ -57,6 +59,11 @@ final class FollowerTruncation {
   private long offsetAfterSync;
 
   private @Nullable Runnable deferred;
+
+  /** The truncation offset whose lost tail did not fit on the disk, or -1. */
+  private long offsetAwaitingSpace = -1;
+
+  private long nextSpaceWarningMs = Long.MIN_VALUE;
 
   private interface LogChange {
     FlushTask start() throws IOException;
@@ -146,7 +153,7 @@ final class FollowerTruncation {
   private void truncateTo(long offset, long endOffset, boolean keepsTail) throws IOException {
     PartitionLog log = follower.log();
     Probe.FOLLOWER_TRUNCATES.reached();
-    if (offset < follower.highWatermark() && keepsTail) {
+    if (offset < follower.highWatermark() && keepsTail && offset != offsetAwaitingSpace) {
       Probe.FOLLOWER_TRUNCATES_BELOW_HIGH_WATERMARK.reached();
       follower.countTruncationBelowHighWatermark();
       LOG.error(
@@ -163,7 +170,7 @@ final class FollowerTruncation {
     }
     follower.awaitTruncation();
     TailRemoval started =
-        new TailRemoval(log, offset, follower, failure -> onTailKept(endOffset, failure));
+        new TailRemoval(log, offset, follower, failure -> onTailKept(offset, endOffset, failure));
     transitionTo(State.KEEPING_TAIL);
     removal = started;
     started.start(keepsTail);
@@ -249,7 +256,8 @@ final class FollowerTruncation {
     }
   }
 
-  private void onTailKept(long offset, @Nullable Throwable failure) {
+  private void onTailKept(long tailOffset, long offset, @Nullable Throwable failure) {
+    offsetAwaitingSpace = failure != null && lacksSpace(failure) ? tailOffset : -1;
     if (failure != null) {
       transitionTo(State.IDLE);
       removal = null;
@@ -379,12 +387,30 @@ final class FollowerTruncation {
     }
   }
 
+  private static boolean lacksSpace(Throwable failure) {
+    return Shortage.DISK_SPACE.matches(failure.getMessage());
+  }
+
+  private void logFailure(Throwable failure) {
+    long nowMs = follower.context().clock().monotonicMs();
+    if (!lacksSpace(failure)) {
+      LOG.error(
+          "[Partition {}] Failed to truncate the records that leader {} does not have: {}",
+          follower.log().id(),
+          follower.leaderId(),
+          failure.getMessage());
+    } else if (nowMs >= nextSpaceWarningMs) {
+      nextSpaceWarningMs = nowMs + SPACE_WARNING_INTERVAL_MS;
+      LOG.error(
+          "[Partition {}] Waiting for disk space before truncating the records that leader {} does not have: {}. Free some space; the truncation then continues without a restart",
+          follower.log().id(),
+          follower.leaderId(),
+          failure.getMessage());
+    }
+  }
+
   private void retryLater(Throwable failure) {
-    LOG.error(
-        "[Partition {}] Failed to truncate the records that leader {} does not have: {}",
-        follower.log().id(),
-        follower.leaderId(),
-        failure.getMessage());
+    logFailure(failure);
     int epoch = follower.leaderEpoch();
     follower
         .context()
@@ -393,7 +419,7 @@ final class FollowerTruncation {
             RETRY_MS,
             () -> {
               if (epoch == follower.leaderEpoch()) {
-                follower.onTruncationFailed(Shortage.DISK_SPACE.matches(failure.getMessage()));
+                follower.onTruncationFailed(lacksSpace(failure));
               }
             });
     follower.awaitRetry();
