@@ -14,8 +14,8 @@ import java.util.function.IntFunction;
 
 /**
  * Resolves a difference between a leader and a follower by comparing both with the other replicas.
- * A side needs more than half of all replicas to win; replicas that are down or behind support
- * neither side. Runs once, on the leader's shard.
+ * A side needs more than half of all replicas to win, unless the other contradicts itself; replicas
+ * that are down or behind support neither side. Runs once, on the leader's shard.
  */
 final class Arbitration {
   enum Loser {
@@ -168,13 +168,17 @@ final class Arbitration {
   }
 
   /**
-   * The side that a majority contradicts. A log that contradicts itself never wins against a
-   * consistent one, even with a majority, since the same file may be missing on several brokers.
+   * The side that a majority contradicts. A log that contradicts itself loses against a consistent
+   * one, even with a majority, since the same file may be missing on several brokers. Such a
+   * follower withdraws in any case, but only a majority makes it truncate.
    */
   private Loser loser() {
     boolean isLeaderWrong = difference.own().isInconsistent();
     boolean isFollowerWrong = difference.reply().digest().isInconsistent();
-    if (2 * (withLeader.size() + 1) > replicas && (isFollowerWrong || !isLeaderWrong)) {
+    if (isLeaderWrong && !isFollowerWrong) {
+      return Loser.LEADER;
+    }
+    if (2 * (withLeader.size() + 1) > replicas) {
       return Loser.FOLLOWER;
     }
     return 2 * withFollower.size() > replicas && (isLeaderWrong || !isFollowerWrong)

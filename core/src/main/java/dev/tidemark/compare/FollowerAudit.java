@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *   <caption>How a difference is resolved</caption>
  *   <tr><th>Majority</th><th>Action</th></tr>
  *   <tr><td>with the leader</td><td>the follower withdraws from ISR and ELR, and then truncates</td></tr>
- *   <tr><td>with the follower</td><td>the leader withdraws, and is audited by its successor</td></tr>
+ *   <tr><td>with the follower, or any if only the leader contradicts itself</td><td>the leader withdraws, and is audited by its successor</td></tr>
  *   <tr><td>none</td><td>the follower withdraws</td></tr>
  * </table>
  *
@@ -277,8 +277,9 @@ final class FollowerAudit {
   }
 
   /**
-   * Withdraws this leader, which a majority has contradicted. Its successor must belong to that
-   * majority, so the majority first joins the ISR until it can elect one by itself.
+   * Withdraws this leader, which a majority or its own log has contradicted. The follower's side
+   * counts as the majority in both cases. The successor must belong to that majority, so the
+   * majority first joins the ISR until it can elect one by itself.
    */
   private void stepDown(Comparison.Difference difference, Arbitration.Verdict verdict) {
     long offset = difference.offset();

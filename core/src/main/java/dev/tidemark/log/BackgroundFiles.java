@@ -29,7 +29,8 @@ final class BackgroundFiles {
   enum Renaming {
     RETENTION,
     COMPACTION,
-    TRUNCATION
+    TRUNCATION,
+    REINDEXING
   }
 
   private final PartitionLog log;
@@ -38,6 +39,7 @@ final class BackgroundFiles {
   private @Nullable SegmentRoll roll;
   private @Nullable SegmentRoll abandoned;
   private @Nullable Segment overfilled;
+  private @Nullable TxnIndexRepair txnIndexRepair;
   private boolean isCommitting;
 
   /** The number of truncations, and of those whose renames any thread has completed. */
@@ -73,6 +75,13 @@ final class BackgroundFiles {
               }
             }));
     isCommitting = true;
+  }
+
+  TxnIndexRepair txnIndexRepair() {
+    if (txnIndexRepair == null) {
+      txnIndexRepair = new TxnIndexRepair(log, background);
+    }
+    return txnIndexRepair;
   }
 
   boolean isRolling() {

@@ -63,7 +63,7 @@ final class LogClosing {
     Segment active = state.segments.active();
     if (active.isAnythingDirty()) {
       active.seal();
-      TxnIndexChecksum.update(state.dir, active.baseOffset());
+      TxnIndexChecksum.seal(state.dir, active.baseOffset(), active.txnSums());
     }
     if (!state.snapshots.has(state.logEndOffset) && state.needsProducerSnapshot()) {
       state.snapshots.take(state.logEndOffset, state.producers);

@@ -259,8 +259,13 @@ final class LogReader {
       throws IOException {
     List<AbortedTxn> found = new ArrayList<>();
     for (int i = Math.max(0, state.segments.floor(startOffset)); i < state.segments.count(); i++) {
-      if (state.segments.get(i).txnIndex().collect(startOffset, endOffsetExclusive, found)) {
-        break;
+      try {
+        if (state.segments.get(i).txnIndex().collect(startOffset, endOffsetExclusive, found)) {
+          break;
+        }
+      } catch (CorruptLogException e) {
+        state.onTxnIndexDamaged(state.segments.get(i));
+        throw e;
       }
     }
     found.sort(Comparator.comparingLong(AbortedTxn::firstOffset));

@@ -61,6 +61,7 @@ final class LogRecovery {
       new LogRecovery(state, options, files).run();
       SegmentMarkers.complete(state);
       TxnIndexChecksum.updateAll(state);
+      TxnIndexChecksum.loadSums(state);
       return state;
     } catch (IOException | RuntimeException e) {
       try {

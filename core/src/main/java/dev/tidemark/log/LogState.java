@@ -52,6 +52,12 @@ final class LogState {
    */
   int truncations;
 
+  /** Counts rebuilt transaction indexes, which such a reader would take for damaged ones. */
+  int txnIndexRebuilds;
+
+  /** The base offset of the index that a reader last found damaged, or -1; see {@link LogView}. */
+  long lastDamagedTxnIndex = -1;
+
   /** Whether the log's checkpoint entry has changed since this flag was last cleared. */
   boolean changed = true;
 
@@ -141,9 +147,7 @@ final class LogState {
 
   private void index(Segment active, AbortedTxn aborted) throws IOException {
     try {
-      if (active.txnIndex().startsGrowing()) {
-        TxnIndexChecksum.markGrowing(dir, active.baseOffset());
-      }
+      active.txnIndex().markGrowing();
       active.txnIndex().append(aborted);
     } catch (IOException | RuntimeException e) {
       // A failed log still serves reads, and the abort marker may become committed. Without its
@@ -151,8 +155,17 @@ final class LogState {
       producers.keepUnstable(aborted);
       throw e;
     }
-    if (active.txnIndex().count() % TxnIndexChecksum.MAX_LAG_ENTRIES == 0) {
-      TxnIndexChecksum.catchUp(dir, active.baseOffset());
+    if (background != null) {
+      background.txnIndexRepair().onAborted(active, aborted);
+    }
+  }
+
+  /** Takes a segment's transaction index out of use, and rebuilds it if the log is served. */
+  void onTxnIndexDamaged(Segment segment) {
+    segment.setTxnSums(TxnIndexSums.DAMAGED);
+    lastDamagedTxnIndex = segment.baseOffset();
+    if (background != null) {
+      background.txnIndexRepair().start();
     }
   }
 

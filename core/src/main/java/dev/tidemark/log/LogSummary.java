@@ -20,6 +20,9 @@ public final class LogSummary {
 
   static final int MAX_PRODUCERS = 200;
 
+  /** Likewise for a larger transaction index, since a resumed log may check one on its shard. */
+  private static final int MAX_TXN_INDEX_BYTES = 1 << 20;
+
   final long recoveryPoint;
   final long syncedEndOffset;
   final long logStartOffset;
@@ -58,6 +61,10 @@ public final class LogSummary {
     for (int i = 0; i < segmentCount; i++) {
       if (i < segmentCount - 1 && state.segments.get(i).isDirty()) {
         return null; // recovery must schedule the segment's sync again
+      }
+      TxnIndexSums sums = state.segments.get(i).txnSums();
+      if (sums != null && sums.bytes() > MAX_TXN_INDEX_BYTES) {
+        return null;
       }
       segments.add(state.segments.get(i).summary());
     }
@@ -180,7 +187,7 @@ public final class LogSummary {
     List<SegmentSummary> segments = new ArrayList<>(segmentCount);
     for (int i = 0; i < segmentCount; i++) {
       segments.add(
-          new SegmentSummary(from.getLong(), from.getInt(), from.getLong(), from.getLong()));
+          new SegmentSummary(from.getLong(), from.getInt(), from.getLong(), from.getLong(), null));
     }
     int epochCount = count(from, 0);
     List<EpochStart> epochs = new ArrayList<>(epochCount);

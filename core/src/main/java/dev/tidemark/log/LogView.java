@@ -32,6 +32,7 @@ final class LogView {
     copy.logStartOffset = original.logStartOffset;
     copy.logEndOffset = original.logEndOffset;
     copy.truncations = original.truncations;
+    copy.txnIndexRebuilds = original.txnIndexRebuilds;
     copy.epochs = LeaderEpochs.of(original.epochs.starts());
     for (int i = 0; i < original.segments.count(); i++) {
       copy.segments.add(original.segments.get(i).copyIn(directory));
@@ -47,23 +48,37 @@ final class LogView {
    */
   <T> @Nullable T read(Read<T> read) {
     try {
-      try {
-        return read.from(copy);
-      } finally {
-        copy.closeFiles();
-      }
+      return readOrThrow(read);
     } catch (IOException | RuntimeException e) {
       LOG.debug("A background read of {} failed", copy.id, e);
       return null;
     }
   }
 
+  /** Like {@link #read}, for a read that the shard cannot repeat. */
+  <T> T readOrThrow(Read<T> read) throws IOException {
+    try {
+      return read.from(copy);
+    } finally {
+      copy.closeFiles();
+    }
+  }
+
   /**
    * Call on the log's shard. False if records were removed or rewritten since the view was taken.
+   * Also false if a read has met a damaged transaction index, which this reports to the log.
    */
   boolean isCurrent() {
+    long damaged = copy.lastDamagedTxnIndex;
+    if (damaged >= 0 && hasSameBatches() && original.txnIndexRebuilds == copy.txnIndexRebuilds) {
+      original.onTxnIndexDamaged(original.segments.get(original.segments.floor(damaged)));
+    }
+    return damaged < 0 && hasSameBatches() && original.logStartOffset == copy.logStartOffset;
+  }
+
+  /** Call on the log's shard. Whether its files still have all batches of the view. */
+  boolean hasSameBatches() {
     return original.truncations == copy.truncations
-        && original.logStartOffset == copy.logStartOffset
         && original.segments.removals() == segmentRemovals;
   }
 }

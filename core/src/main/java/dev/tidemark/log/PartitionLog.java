@@ -83,11 +83,12 @@ public final class PartitionLog implements AutoCloseable {
   }
 
   /**
-   * Writes the missing segment markers of a resumed log whose files were checked, as {@link #open}
-   * does. Blocks.
+   * Writes the missing segment markers of a resumed log whose files were checked, and loads the
+   * sums of its transaction indexes, as {@link #open} does. Blocks.
    */
   public void markSegments() {
     SegmentMarkers.complete(state);
+    TxnIndexChecksum.loadSums(state);
   }
 
   /** False for an {@link #empty} log until its directory is created. */
@@ -407,10 +408,17 @@ public final class PartitionLog implements AutoCloseable {
   /** The size of the batches between two batch boundaries, not counting deleted ones. */
   public long bytesBetween(long startOffset, long endOffsetExclusive) throws IOException {
     requireOpen();
-    return reader().bytesBelow(endOffsetExclusive) - reader().bytesBelow(startOffset);
+    try {
+      return reader().bytesBelow(endOffsetExclusive) - reader().bytesBelow(startOffset);
+    } catch (IOException e) {
+      throw status.readFailed(e);
+    }
   }
 
-  /** The aborted transactions that overlap the range, sorted by first offset. */
+  /**
+   * The aborted transactions that overlap the range, sorted by first offset. Throws {@link
+   * CorruptLogException} while an index that this needs is being rebuilt.
+   */
   public List<AbortedTxn> abortedTransactions(long startOffset, long endOffsetExclusive)
       throws IOException {
     requireOpen();

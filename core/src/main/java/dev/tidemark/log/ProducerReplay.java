@@ -17,6 +17,12 @@ final class ProducerReplay {
   private final boolean fillsTxnIndexes;
   private boolean checksOrder = true;
   private long nextOffset;
+  private AbortListener listener = txn -> {};
+
+  /** Receives aborted transactions in marker order. */
+  interface AbortListener {
+    void onAborted(AbortedTxn txn) throws IOException;
+  }
 
   /**
    * Prepares a replay.
@@ -57,6 +63,25 @@ final class ProducerReplay {
             && state.epochs.epochForOffset(last.offset()) == last.leaderEpoch()
         ? last.offset()
         : -1;
+  }
+
+  /** Replays a {@link LogView}, and reports the transactions with an abort marker in the range. */
+  void listAborted(long startOffset, long endOffset, AbortListener inRange) throws IOException {
+    // A view cannot delete a damaged snapshot, so it forgets those that it cannot start from.
+    long usable = state.snapshots.newestAtOrBelow(startOffset);
+    while (usable >= 0
+        && (!state.dir.exists(ProducerSnapshots.name(usable))
+            || state.snapshots.load(usable) == null)) {
+      usable = state.snapshots.newestAtOrBelow(usable - 1);
+    }
+    List<String> unused = state.snapshots.removeAbove(usable);
+    listener =
+        txn -> {
+          if (txn.lastOffset() >= startOffset) {
+            inRange.onAborted(txn);
+          }
+        };
+    run(endOffset);
   }
 
   void run(long endOffset) throws IOException {
@@ -125,6 +150,8 @@ final class ProducerReplay {
       @Nullable AbortedTxn aborted = state.updateProducer(batch, scanner.buffer());
       if (aborted != null && segment.isRebuilt() && fillsTxnIndexes) {
         segment.txnIndex().append(aborted);
+      } else if (aborted != null) {
+        listener.onAborted(aborted);
       }
     }
     if (checksOrder && scanner.position() != segment.size()) {

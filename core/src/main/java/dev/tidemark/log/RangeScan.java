@@ -26,12 +26,14 @@ public final class RangeScan {
 
   private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
-  /**
-   * The log's state when the scan was planned. The segment is only compared by identity, on the
-   * shard.
-   */
+  /** The log's state when the scan was planned. The segment is only used on the shard. */
   record Origin(
-      LogId id, Segment segment, int truncations, long highWatermark, long logEndOffset) {}
+      LogId id,
+      Segment segment,
+      int truncations,
+      int txnIndexRebuilds,
+      long highWatermark,
+      long logEndOffset) {}
 
   final Origin origin;
   final StoredBatchRules rules;
@@ -39,6 +41,9 @@ public final class RangeScan {
   private final long from;
   private final long to;
   private final ByteArrayOutputStream batches = new ByteArrayOutputStream(0);
+  private final Segment copy;
+  private final AbortMarkers aborts = new AbortMarkers();
+  private boolean isTxnIndexWrong;
   private int position;
   private long expectedOffset;
   private long bytesRead;
@@ -50,6 +55,7 @@ public final class RangeScan {
     this.origin = origin;
     this.rules = rules;
     this.segment = segment;
+    this.copy = origin.segment().copyIn(new ReadOnlyDirectory(segment.dir()));
     this.from = from;
     this.to = to;
     this.expectedOffset = segment.baseOffset();
@@ -59,12 +65,36 @@ public final class RangeScan {
    * Runs the scan. Blocks. A failed read is reported as damage that extends to the segment's end.
    */
   public RangeCheck run(boolean withBatches) throws IOException {
+    RangeCheck check = checkBatches(withBatches);
+    isTxnIndexWrong = check.damage() == null && aborts.contradict(copy);
+    return check;
+  }
+
+  boolean isTxnIndexWrong() {
+    return isTxnIndexWrong;
+  }
+
+  /** Like {@link #run}, but uses no index: the range must start at {@code start} in the file. */
+  RangeCheck checkBatchesFrom(int start) throws IOException {
+    position = start;
+    expectedOffset = from;
+    return checkBatches(false);
+  }
+
+  /** After a run without damage, where the next range starts. */
+  int position() {
+    return position;
+  }
+
+  private RangeCheck checkBatches(boolean withBatches) throws IOException {
     if (from >= to || segment.size() == 0) {
       return endOfSegment();
     }
     try (LogFile file = segment.dir().open(segment.name(), OpenMode.READ)) {
       int end = (int) Math.min(segment.size(), file.size());
-      seek(file, end);
+      if (expectedOffset < from) {
+        seek(file, end);
+      }
       RangeCheck found = scan(file, end, withBatches);
       while (found == null) {
         found = scan(file, end, withBatches);
@@ -149,6 +179,7 @@ public final class RangeScan {
     BatchHeader batch = scanner.header();
     int size = (int) batch.sizeInBytes();
     if (batch.lastOffset() >= from) {
+      aborts.add(scanner);
       bytesInRange += size;
       checksum += mix(mix(mix(batch.baseOffset()) + batch.leaderEpoch()) + batch.crc());
       if (batch.recordCount() <= batch.lastOffsetDelta() || batch.hasDeleteHorizon()) {

@@ -34,7 +34,13 @@ public final class Scrubbing {
     int index = Math.max(0, state.segments.floor(from));
     Segment segment = state.segments.get(index);
     return new RangeScan(
-        new RangeScan.Origin(state.id, segment, state.truncations, committed, state.logEndOffset),
+        new RangeScan.Origin(
+            state.id,
+            segment,
+            state.truncations,
+            state.txnIndexRebuilds,
+            committed,
+            state.logEndOffset),
         new StoredBatchRules(LeaderEpochs.of(state.epochs.starts()), state.logStartOffset),
         new SegmentView(
             state.dir,
@@ -54,6 +60,13 @@ public final class Scrubbing {
         && state.truncations == scan.origin.truncations()
         && index >= 0
         && state.segments.get(index) == scan.origin.segment();
+  }
+
+  /** Starts to rebuild the segment's transaction index, if a current scan has found it wrong. */
+  public void repairIndex(RangeScan scan) {
+    if (scan.isTxnIndexWrong() && state.txnIndexRebuilds == scan.origin.txnIndexRebuilds()) {
+      state.onTxnIndexDamaged(scan.origin.segment());
+    }
   }
 
   /**
@@ -128,7 +141,7 @@ public final class Scrubbing {
     }
   }
 
-  private static long endOffset(ByteBuffer batches) {
+  static long endOffset(ByteBuffer batches) {
     BatchHeader batch = new BatchHeader().wrap(batches, 0);
     for (long at = batch.sizeInBytes(); at < batches.limit(); at += batch.sizeInBytes()) {
       batch = batch.wrap(batches, (int) at);

@@ -27,6 +27,7 @@ final class Segment {
   private @Nullable OffsetIndex offsetIndex;
   private @Nullable TimeIndex timeIndex;
   private @Nullable TxnIndex txnIndex;
+  private @Nullable TxnIndexSums txnSums;
   private int size;
   private int bytesSinceIndexEntry;
   private long maxTimestampMs = UNKNOWN;
@@ -50,6 +51,7 @@ final class Segment {
     this.baseOffset = baseOffset;
     this.size = size;
     this.createdMs = createdMs;
+    this.txnSums = size == 0 ? TxnIndexSums.EMPTY : null;
   }
 
   /** Restores a segment from its summary. The file is checked on first use. */
@@ -58,6 +60,9 @@ final class Segment {
     segment.maxTimestampMs = summary.maxTimestampMs();
     segment.offsetOfMaxTimestamp = summary.offsetOfMaxTimestamp();
     segment.bytesSinceIndexEntry = summary.size();
+    if (summary.txnSums() != null) {
+      segment.txnSums = summary.txnSums();
+    }
     segment.isUnchecked = true;
     return segment;
   }
@@ -71,7 +76,7 @@ final class Segment {
 
   /** The input for {@link #resumed}. */
   SegmentSummary summary() {
-    return new SegmentSummary(baseOffset, size, maxTimestampMs, offsetOfMaxTimestamp);
+    return new SegmentSummary(baseOffset, size, maxTimestampMs, offsetOfMaxTimestamp, txnSums);
   }
 
   long baseOffset() {
@@ -111,9 +116,18 @@ final class Segment {
 
   TxnIndex txnIndex() {
     if (txnIndex == null) {
-      txnIndex = new TxnIndex(dir, baseOffset);
+      txnIndex = new TxnIndex(dir, this);
     }
     return txnIndex;
+  }
+
+  /** What the transaction index must contain; null until it has been read. */
+  @Nullable TxnIndexSums txnSums() {
+    return txnSums;
+  }
+
+  void setTxnSums(TxnIndexSums sums) {
+    txnSums = sums;
   }
 
   LogFile file() throws IOException {

@@ -19,6 +19,7 @@ final class SegmentRoll {
   private final LogState state;
   private final Directory dir;
   private final long sealedBaseOffset;
+  private final @Nullable TxnIndexSums sealedTxnSums;
   private final boolean isFirstRoll;
   private final boolean followsGap;
   private final byte @Nullable [] snapshot;
@@ -39,6 +40,7 @@ final class SegmentRoll {
     this.state = state;
     this.dir = state.dir;
     this.sealedBaseOffset = active.baseOffset();
+    this.sealedTxnSums = active.txnSums();
     this.isFirstRoll = state.segments.count() == 1;
     this.followsGap = active.endsBelow(baseOffset);
     this.snapshot =
@@ -79,7 +81,7 @@ final class SegmentRoll {
   }
 
   private void writeEach() throws IOException {
-    TxnIndexChecksum.update(dir, sealedBaseOffset);
+    TxnIndexChecksum.seal(dir, sealedBaseOffset, sealedTxnSums);
     if (snapshot != null) {
       new UnsyncedFiles(dir).replace(ProducerSnapshots.name(next.baseOffset()), snapshot);
     }

@@ -1,5 +1,7 @@
 package dev.tidemark.log;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A segment's entry in a {@link LogSummary}.
  *
@@ -7,5 +9,11 @@ package dev.tidemark.log;
  * @param maxTimestampMs {@link Segment#UNKNOWN} if it must be read from the time index, or -1 if
  *     the records have no timestamps
  * @param offsetOfMaxTimestamp the last offset of the batch with that timestamp
+ * @param txnSums null if unknown; no checkpoint stores them
  */
-record SegmentSummary(long baseOffset, int size, long maxTimestampMs, long offsetOfMaxTimestamp) {}
+record SegmentSummary(
+    long baseOffset,
+    int size,
+    long maxTimestampMs,
+    long offsetOfMaxTimestamp,
+    @Nullable TxnIndexSums txnSums) {}

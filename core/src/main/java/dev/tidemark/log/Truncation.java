@@ -136,7 +136,6 @@ final class Truncation {
     long offset = end.endOffset();
     if (active.txnIndex().truncate(offset)) {
       state.unsynced.markWritten(active.txnIndex().name());
-      TxnIndexChecksum.onTruncated(state.dir, active.baseOffset());
     }
     LogFile file =
         // Open before truncating, since opening checks the file against the segment's size.

@@ -6,6 +6,7 @@ import dev.tidemark.env.FileSlice;
 import dev.tidemark.env.LogFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,43 +14,60 @@ import org.jspecify.annotations.Nullable;
  * The index of the aborted transactions whose markers are in one segment, in marker order. The file
  * is created with the first entry. Entries are not kept on the heap, since a segment can have
  * millions.
+ *
+ * <p>Every read is verified against the segment's {@link TxnIndexSums}. After a mismatch, searches
+ * throw {@link CorruptLogException} and changes are ignored, until {@link TxnIndexRepair} or
+ * recovery has rebuilt the index from the batches.
  */
 final class TxnIndex {
-  private static final int ENTRY_BYTES = 34;
-  private static final int READ_ENTRIES = 120;
+  static final int ENTRY_BYTES = 34;
+  private static final int MARKER_OFFSET_AT = 18;
   private static final short VERSION = 0;
 
   private final Directory dir;
+  private final Segment segment;
   private final String name;
-  private long count = -1; // -1 until the file size has been read
   private @Nullable LogFile file;
+
+  /** Files that a rebuild has replaced. They stay open, since a flush may be syncing them. */
+  private final List<LogFile> replaced = new ArrayList<>(0);
+
   private boolean growing;
 
-  TxnIndex(Directory dir, long baseOffset) {
+  TxnIndex(Directory dir, Segment segment) {
     this.dir = dir;
-    this.name = FileNames.of(baseOffset, FileNames.TXN_INDEX);
+    this.segment = segment;
+    this.name = FileNames.of(segment.baseOffset(), FileNames.TXN_INDEX);
   }
 
   String name() {
     return name;
   }
 
-  /** Returns true on the first call after the index was loaded or its segment was sealed. */
-  boolean startsGrowing() {
-    boolean starts = !growing;
-    growing = true;
-    return starts;
+  /** Call before a change to a log's index; see {@link TxnIndexChecksum#markGrowing}. */
+  void markGrowing() throws IOException {
+    if (!growing) {
+      TxnIndexSums unused = sums(); // loading them needs the final checksum
+      TxnIndexChecksum.markGrowing(dir, segment.baseOffset());
+      growing = true;
+    }
   }
 
   void onSealed() {
     growing = false;
   }
 
-  long count() throws IOException {
-    if (count < 0) {
-      count = dir.exists(name) ? dir.size(name) / ENTRY_BYTES : 0;
+  /** Only a log that was resumed without a check of its files has to load them here. */
+  private TxnIndexSums sums() throws IOException {
+    TxnIndexSums sums = segment.txnSums();
+    if (sums == null) {
+      sums = TxnIndexSums.read(dir, name);
+      if (TxnIndexChecksum.contradicts(dir, segment.baseOffset(), sums.whole())) {
+        sums = TxnIndexSums.DAMAGED;
+      }
+      segment.setTxnSums(sums);
     }
-    return count;
+    return sums;
   }
 
   /**
@@ -59,8 +77,8 @@ final class TxnIndex {
    */
   boolean collect(long startOffset, long endOffsetExclusive, List<AbortedTxn> found)
       throws IOException {
-    for (long next = firstEndingAtOrAfter(startOffset); next < count(); next += READ_ENTRIES) {
-      ByteBuffer entries = read(next, (int) Math.min(READ_ENTRIES, count() - next));
+    for (int block = firstBlockFor(startOffset); block < sums().blocks(); block++) {
+      ByteBuffer entries = skipBelow(startOffset, read(block));
       while (entries.hasRemaining()) {
         AbortedTxn txn = decode(entries);
         if (txn.firstOffset() < endOffsetExclusive) {
@@ -74,20 +92,43 @@ final class TxnIndex {
     return false;
   }
 
+  /** Whether each of these markers, which are ascending and at least one, has an entry. */
+  boolean hasEntriesFor(List<Long> markerOffsets) throws IOException {
+    int block = firstBlockFor(markerOffsets.get(0));
+    ByteBuffer entries = ByteBuffer.allocate(0);
+    for (long offset : markerOffsets) {
+      while (!skipBelow(offset, entries).hasRemaining() && block < sums().blocks()) {
+        entries = read(block++);
+      }
+      if (!entries.hasRemaining() || decode(entries).lastOffset() != offset) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /** The entries, for a {@link Prefetch}; null if they are cached or exceed {@code maxBytes}. */
   @Nullable FileSlice sliceUnlessResident(int maxBytes) throws IOException {
-    long bytes = count() * ENTRY_BYTES;
+    long bytes = file != null || dir.exists(name) ? open().size() : 0;
     return bytes == 0 || bytes > maxBytes || open().isResident(0, (int) bytes)
         ? null
         : open().slice(0, (int) bytes);
   }
 
-  private long firstEndingAtOrAfter(long offset) throws IOException {
-    long low = 0;
-    long high = count();
-    long probe = high - 1; // probe the last entry first, since most reads start after it
+  /** The block at which a search for markers from {@code offset} on starts. */
+  private int firstBlockFor(long offset) throws IOException {
+    TxnIndexSums sums = sums();
+    if (sums.isDamaged()) {
+      throw onDamage();
+    }
+    if (offset > sums.maxMarkerOffset()) {
+      return sums.blocks();
+    }
+    int low = 0;
+    int high = sums.blocks() - 1;
+    int probe = high - 1; // most reads start in the last block
     while (low < high) {
-      if (decode(read(probe, 1)).lastOffset() < offset) {
+      if (lastMarkerOffsetIn(read(probe)) < offset) {
         low = probe + 1;
       } else {
         high = probe;
@@ -97,30 +138,56 @@ final class TxnIndex {
     return low;
   }
 
-  private ByteBuffer read(long first, int entries) throws IOException {
-    ByteBuffer bytes = ByteBuffer.allocate(entries * ENTRY_BYTES);
-    if (open().read(bytes, first * ENTRY_BYTES) < bytes.capacity()) {
-      throw new IOException("The transaction index " + dir.path() + "/" + name + " has shrunk");
+  static long lastMarkerOffsetIn(ByteBuffer entries) {
+    return entries.getLong(entries.limit() - ENTRY_BYTES + MARKER_OFFSET_AT);
+  }
+
+  private static ByteBuffer skipBelow(long offset, ByteBuffer entries) {
+    while (entries.hasRemaining()
+        && entries.getLong(entries.position() + MARKER_OFFSET_AT) < offset) {
+      entries.position(entries.position() + ENTRY_BYTES);
     }
-    return bytes.flip();
+    return entries;
+  }
+
+  private ByteBuffer read(int block) throws IOException {
+    ByteBuffer entries = ByteBuffer.allocate(sums().bytesIn(block));
+    if (file != null || dir.exists(name)) {
+      open().read(entries, (long) block * TxnIndexSums.BLOCK_BYTES);
+    }
+    if (!sums().matches(block, entries.flip())) {
+      throw onDamage();
+    }
+    return entries;
+  }
+
+  private CorruptLogException onDamage() {
+    segment.setTxnSums(TxnIndexSums.DAMAGED);
+    return new CorruptLogException(
+        "The transaction index %s/%s is missing or damaged, and has not been rebuilt yet"
+            .formatted(dir.path(), name));
   }
 
   private AbortedTxn decode(ByteBuffer bytes) throws IOException {
-    short version = bytes.getShort();
-    if (version != VERSION) {
-      throw new IOException(
-          "The transaction index " + dir.path() + "/" + name + " has version " + version);
+    if (bytes.getShort() != VERSION) {
+      throw onDamage();
     }
     return new AbortedTxn(bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.getLong());
   }
 
   void append(AbortedTxn txn) throws IOException {
+    if (!sums().isDamaged()) {
+      segment.setTxnSums(append(open(), sums(), txn));
+    }
+  }
+
+  /** Appends to a file that has these sums, and returns its new sums. */
+  static TxnIndexSums append(LogFile to, TxnIndexSums sums, AbortedTxn txn) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(ENTRY_BYTES).putShort(VERSION);
     bytes.putLong(txn.producerId()).putLong(txn.firstOffset());
     bytes.putLong(txn.lastOffset()).putLong(txn.lastStableOffset());
-    long position = count() * ENTRY_BYTES;
-    open().write(bytes.flip(), position);
-    count++;
+    to.write(bytes.flip().duplicate(), sums.bytes());
+    return sums.plus(bytes);
   }
 
   /**
@@ -129,12 +196,21 @@ final class TxnIndex {
    * make consumers drop valid records.
    */
   boolean truncate(long offset) throws IOException {
-    long kept = firstEndingAtOrAfter(offset);
-    if (kept == count()) {
+    TxnIndexSums kept = sums();
+    try {
+      int block = firstBlockFor(offset);
+      if (block < kept.blocks()) {
+        kept = kept.before(block).plus(skipBelow(offset, read(block)).flip());
+      }
+    } catch (CorruptLogException e) {
+      markGrowing(); // the rebuild will see only the remaining markers
       return false;
     }
-    open().truncate(kept * ENTRY_BYTES);
-    count = kept;
+    if (kept.bytes() == sums().bytes()) {
+      return false;
+    }
+    open().truncate(kept.bytes());
+    segment.setTxnSums(kept);
     return true;
   }
 
@@ -144,7 +220,17 @@ final class TxnIndex {
       open().truncate(0);
       open().sync();
     }
-    count = -1;
+    segment.setTxnSums(TxnIndexSums.EMPTY);
+  }
+
+  /** A rebuilt file with a final checksum has taken this index's name. */
+  void onReplaced(TxnIndexSums sums) {
+    if (file != null) {
+      replaced.add(file);
+      file = null;
+    }
+    growing = false;
+    segment.setTxnSums(sums);
   }
 
   private LogFile open() throws IOException {
@@ -154,13 +240,15 @@ final class TxnIndex {
     return file;
   }
 
-  /** The file to sync, or null if the index is empty. */
+  /** The file to sync, or null if the index is empty or damaged. */
   @Nullable LogFile fileIfAny() throws IOException {
-    return count() == 0 ? null : open();
+    return sums().bytes() == 0 ? null : open();
   }
 
   void close() throws IOException {
-    count = -1;
+    while (!replaced.isEmpty()) {
+      replaced.remove(0).close();
+    }
     if (file != null) {
       file.close();
       file = null;

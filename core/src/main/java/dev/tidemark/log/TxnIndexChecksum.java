@@ -17,21 +17,15 @@ import org.slf4j.LoggerFactory;
  * missing entry would expose aborted records as committed.
  *
  * <p>While the index is growing, this file is either empty or has one extra byte, so that it never
- * passes as a final checksum. Its running checksum covers all but the newest entries, so sealing
- * the segment has to read only those. The file is never synced: if it is stale or torn, recovery
- * rebuilds the index from the segment, which only costs time.
+ * passes as a final checksum. The checksum comes from the {@link TxnIndexSums} in memory, so it
+ * never confirms a file that was changed under a running broker. The file is never synced: if it is
+ * stale or torn, the index is rebuilt from the segment, which only costs time.
  */
 final class TxnIndexChecksum {
   private static final Logger LOG = LoggerFactory.getLogger(TxnIndexChecksum.class);
   private static final String PREFIX = FileNames.TIDEMARK_PREFIX + "txnindex-";
   private static final int READ_BYTES = 64 << 10;
   private static final int SEALED_BYTES = Long.BYTES + Integer.BYTES;
-
-  /**
-   * The number of entries by which the checksum may lag behind the index. That many entries fit
-   * into {@link #READ_BYTES}.
-   */
-  static final int MAX_LAG_ENTRIES = 1_024;
 
   /** The CRC-32C polynomial, bit-reversed. */
   private static final int POLYNOMIAL = 0x82f63b78;
@@ -55,11 +49,8 @@ final class TxnIndexChecksum {
       return new Sum(bytes + more.remaining(), ~register);
     }
 
-    ByteBuffer encode(boolean growing) {
-      return ByteBuffer.allocate(SEALED_BYTES + (growing ? 1 : 0))
-          .putLong(bytes)
-          .putInt(crc)
-          .clear();
+    ByteBuffer encode() {
+      return ByteBuffer.allocate(SEALED_BYTES).putLong(bytes).putInt(crc).clear();
     }
   }
 
@@ -94,50 +85,24 @@ final class TxnIndexChecksum {
     dir.sync();
   }
 
-  /** Extends the checksum over the new entries of a growing index. */
-  static void catchUp(Directory dir, long baseOffset) {
-    record(dir, baseOffset, null, true);
-  }
-
-  /**
-   * Discards a checksum that covers truncated entries, since the index may grow back to its old
-   * size with different entries. Call after the index was truncated.
-   */
-  static void onTruncated(Directory dir, long baseOffset) {
-    try {
-      if (dir.exists(name(baseOffset))) {
-        try (LogFile file = dir.open(name(baseOffset), Directory.OpenMode.READ_WRITE)) {
-          if (stored(file).bytes() > dir.size(FileNames.of(baseOffset, FileNames.TXN_INDEX))) {
-            file.truncate(0);
-          }
-        }
-      }
-    } catch (IOException e) {
-      warn(dir, e);
-    }
-  }
-
   static void delete(Directory dir, long baseOffset) throws IOException {
     dir.delete(name(baseOffset));
   }
 
-  /** Writes the final checksum, if the segment has an index. A failure is only logged. */
-  static void update(Directory dir, long baseOffset) {
-    record(dir, baseOffset, null, false);
+  /** Writes the final checksum of an index, unless it was never loaded and so has not changed. */
+  static void seal(Directory dir, long baseOffset, @Nullable TxnIndexSums sums) {
+    if (sums != null) {
+      update(dir, baseOffset, sums.whole());
+    }
   }
 
-  /** Writes a final checksum that was computed in the background. */
+  /** Writes the final checksum, if the segment has or needs an index. A failure is only logged. */
   static void update(Directory dir, long baseOffset, Sum sum) {
-    record(dir, baseOffset, sum, false);
-  }
-
-  private static void record(Directory dir, long baseOffset, @Nullable Sum known, boolean growing) {
     try {
-      if (dir.exists(FileNames.of(baseOffset, FileNames.TXN_INDEX))) {
+      if (!sum.equals(Sum.EMPTY) || dir.exists(FileNames.of(baseOffset, FileNames.TXN_INDEX))) {
         try (LogFile file = dir.open(name(baseOffset), Directory.OpenMode.READ_WRITE)) {
-          Sum sum = known == null ? resume(dir, baseOffset, stored(file)) : known;
-          file.write(sum.encode(growing), 0);
-          if (!growing && file.size() > SEALED_BYTES) {
+          file.write(sum.encode(), 0);
+          if (file.size() > SEALED_BYTES) {
             file.truncate(SEALED_BYTES);
           }
         }
@@ -147,38 +112,18 @@ final class TxnIndexChecksum {
     }
   }
 
-  private static Sum stored(LogFile file) throws IOException {
-    ByteBuffer bytes = ByteBuffer.allocate(SEALED_BYTES);
-    return file.read(bytes, 0) < SEALED_BYTES
-        ? Sum.EMPTY
-        : new Sum(bytes.getLong(0), bytes.getInt(Long.BYTES));
-  }
-
-  /**
-   * Extends {@code earlier} to the end of the index, or reads the whole index if that is not
-   * possible.
-   */
-  private static Sum resume(Directory dir, long baseOffset, Sum earlier) throws IOException {
-    String index = FileNames.of(baseOffset, FileNames.TXN_INDEX);
-    long lag = dir.size(index) - earlier.bytes();
-    if (earlier.bytes() <= 0 || lag < 0 || lag > READ_BYTES) {
-      return compute(dir, baseOffset);
-    }
-    try (LogFile file = dir.open(index, Directory.OpenMode.READ)) {
-      ByteBuffer newest = ByteBuffer.allocate((int) lag);
-      file.read(newest, earlier.bytes());
-      return earlier.plus(newest.flip());
-    }
-  }
-
   /**
    * Whether the stored checksum does not match the index. False if there is none, as in logs of
    * earlier releases.
    */
   static boolean mismatches(Directory dir, long baseOffset) throws IOException {
+    return dir.exists(name(baseOffset)) && contradicts(dir, baseOffset, compute(dir, baseOffset));
+  }
+
+  /** Like {@link #mismatches}, for an index that has been read. */
+  static boolean contradicts(Directory dir, long baseOffset, Sum found) throws IOException {
     return dir.exists(name(baseOffset))
-        && !ByteBuffer.wrap(dir.readAll(name(baseOffset)))
-            .equals(compute(dir, baseOffset).encode(false));
+        && !ByteBuffer.wrap(dir.readAll(name(baseOffset))).equals(found.encode());
   }
 
   /** The base offsets of the segments whose index has a missing or mismatched checksum. */
@@ -214,6 +159,22 @@ final class TxnIndexChecksum {
       }
     } catch (IOException e) {
       warn(state.dir, e);
+    }
+  }
+
+  /** Loads the sums of indexes that have just been checked, so that the shard need not. Blocks. */
+  static void loadSums(LogState state) {
+    try {
+      for (int i = 0; i < state.segments.count(); i++) {
+        Segment segment = state.segments.get(i);
+        if (segment.txnSums() == null) {
+          segment.setTxnSums(
+              TxnIndexSums.read(
+                  state.dir, FileNames.of(segment.baseOffset(), FileNames.TXN_INDEX)));
+        }
+      }
+    } catch (IOException e) {
+      LOG.debug("The transaction indexes of {} are checked on first use", state.id, e);
     }
   }
 

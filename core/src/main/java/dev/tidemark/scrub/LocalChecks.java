@@ -67,6 +67,7 @@ final class LocalChecks {
                 report -> {
                   if (isHosted(log) && log.scrubbing().isCurrent(scan)) {
                     report.run();
+                    log.scrubbing().repairIndex(scan);
                   } else {
                     check(query, attempt + 1, callback);
                   }

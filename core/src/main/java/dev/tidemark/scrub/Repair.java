@@ -110,7 +110,7 @@ final class Repair {
   }
 
   /** Whether the other replica may have deleted batches from {@code offset} on. */
-  private static boolean startsWithin(RangeCheck check, long offset) {
+  static boolean startsWithin(RangeCheck check, long offset) {
     return check.logStartOffset() > offset
         && (check.batches().length < Long.BYTES
             || ByteBuffer.wrap(check.batches()).getLong() > offset);

@@ -144,6 +144,9 @@ class DigestScanTest {
     replica.append(Batches.marker(7, 0, false, 0, 1));
     RangeDigest before = replica.digest(kind);
     replica.fixture.dir().delete(FileNames.of(0, FileNames.TXN_INDEX));
+    assertThat(replica.digest(kind).status()).isEqualTo(Status.DAMAGED);
+    // As if the log had been opened without the index and its checksum.
+    replica.log.state().segments.first().setTxnSums(TxnIndexSums.EMPTY);
     assertThat(replica.digest(kind).firstDifference(before)).isZero();
     if (kind != Kind.BATCHES) {
       assertThat(replica.digest(kind, 0, 1).isInconsistent()).isTrue();

@@ -37,7 +37,9 @@ final class FileDamage {
     NEWEST_SEGMENT,
     OLD_SEGMENT,
     /** An index, a snapshot, a marker or a checkpoint, or the journal of the log directory. */
-    OTHER_FILE
+    OTHER_FILE,
+    /** A transaction index, while its broker runs. */
+    TXN_INDEX
   }
 
   enum Operation {
@@ -55,7 +57,10 @@ final class FileDamage {
      */
     KILL_ALL,
     POWER_LOSS,
-    /** The node keeps running. Used only when a byte of a segment is changed. */
+    /**
+     * The node keeps running. Used only when a byte of a segment is changed, or for a transaction
+     * index.
+     */
     RUNNING
   }
 
@@ -100,13 +105,20 @@ final class FileDamage {
     this.node = node;
     this.addDetail = addDetail;
     this.onDone = onDone;
-    this.target = context.pick(List.copyOf(scope.targets));
+    boolean hasTxnIndex =
+        scope.targets.contains(Target.TXN_INDEX)
+            && replicas().stream().anyMatch(one -> !txnIndexesOf(one).isEmpty());
+    this.target =
+        context.pick(
+            scope.targets.stream().filter(one -> hasTxnIndex || one != Target.TXN_INDEX).toList());
     this.operation = context.pick(List.copyOf(scope.operations));
     this.moment =
-        context.pick(
-            EnumSet.range(Moment.CLEAN_SHUTDOWN, isRot() ? Moment.RUNNING : Moment.POWER_LOSS)
-                .stream()
-                .toList());
+        target == Target.TXN_INDEX
+            ? Moment.RUNNING
+            : context.pick(
+                EnumSet.range(Moment.CLEAN_SHUTDOWN, isRot() ? Moment.RUNNING : Moment.POWER_LOSS)
+                    .stream()
+                    .toList());
   }
 
   private boolean isRot() {
@@ -145,7 +157,18 @@ final class FileDamage {
     return !id.topic().equals(ClusterChecks.UNSAFE_TOPIC)
         && replica.log().segmentCount() > (target == Target.OLD_SEGMENT ? 1 : 0)
         && replica.log().sizeInBytes() > 0
+        && (target != Target.TXN_INDEX || !txnIndexesOf(replica).isEmpty())
         && hasPeerInIsr(id);
+  }
+
+  private List<String> txnIndexesOf(HostedReplica replica) {
+    try {
+      return node.directoryOf(replica.log().id().dirName()).list().stream()
+          .filter(name -> name.endsWith(".txnindex"))
+          .toList();
+    } catch (IOException | UncheckedIOException e) {
+      return List.of(); // the directory is not created yet, or another fault has failed the disk
+    }
   }
 
   private boolean hasPeerInIsr(LogId id) {
@@ -203,7 +226,11 @@ final class FileDamage {
       }
       Directory dir = node.directoryOf(name);
       List<String> segments = dir.list().stream().filter(one -> one.endsWith(".log")).toList();
-      if (target == Target.OTHER_FILE) {
+      if (target == Target.TXN_INDEX) {
+        // The checkers are not notified, since this damage excuses no loss.
+        String index = context.pick(txnIndexesOf(replica));
+        apply(dir, index, operation, (int) dir.size(index));
+      } else if (target == Target.OTHER_FILE) {
         damageOtherFile(name, dir);
       } else if (target == Target.NEWEST_SEGMENT && !segments.isEmpty()) {
         damageSegment(replica, dir, segments.get(segments.size() - 1));
@@ -238,7 +265,8 @@ final class FileDamage {
         return;
       }
     }
-    apply(name, dir, file, operation, bytes);
+    node.notifyDamage(name);
+    apply(dir, file, operation, bytes);
   }
 
   /**
@@ -299,8 +327,8 @@ final class FileDamage {
     if (!mayChange) {
       context.damagedTopicIds.add(node.host() + dir.path());
     }
+    node.notifyDamage(name);
     apply(
-        name,
         parent,
         file,
         operation == Operation.CHANGE && !mayChange ? Operation.SHORTEN : operation,
@@ -323,9 +351,7 @@ final class FileDamage {
   }
 
   /** Damages a file somewhere in its first {@code bytes}. */
-  private void apply(String replica, Directory dir, String name, Operation how, int bytes)
-      throws IOException {
-    node.notifyDamage(replica);
+  private void apply(Directory dir, String name, Operation how, int bytes) throws IOException {
     String path = dir.path() + "/" + name;
     if (how == Operation.DELETE || bytes == 0) {
       addDetail.accept("%s is deleted after %s".formatted(path, moment));
