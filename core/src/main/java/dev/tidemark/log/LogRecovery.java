@@ -61,7 +61,7 @@ final class LogRecovery {
       new LogRecovery(state, options, files).run();
       SegmentMarkers.complete(state);
       TxnIndexChecksum.updateAll(state);
-      TxnIndexChecksum.loadSums(state);
+      TxnIndexChecksum.loadSums(state, names);
       return state;
     } catch (IOException | RuntimeException e) {
       try {

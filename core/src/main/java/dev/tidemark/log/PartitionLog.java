@@ -83,12 +83,11 @@ public final class PartitionLog implements AutoCloseable {
   }
 
   /**
-   * Writes the missing segment markers of a resumed log whose files were checked, and loads the
-   * sums of its transaction indexes, as {@link #open} does. Blocks.
+   * Writes the missing segment markers of a resumed log whose files were checked, as {@link #open}
+   * does. Blocks.
    */
   public void markSegments() {
     SegmentMarkers.complete(state);
-    TxnIndexChecksum.loadSums(state);
   }
 
   /** False for an {@link #empty} log until its directory is created. */

@@ -5,8 +5,10 @@ import dev.tidemark.env.LogFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -163,14 +165,15 @@ final class TxnIndexChecksum {
   }
 
   /** Loads the sums of indexes that have just been checked, so that the shard need not. Blocks. */
-  static void loadSums(LogState state) {
+  static void loadSums(LogState state, List<String> names) {
+    Set<String> existing = new HashSet<>(names);
     try {
       for (int i = 0; i < state.segments.count(); i++) {
         Segment segment = state.segments.get(i);
         if (segment.txnSums() == null) {
+          String name = FileNames.of(segment.baseOffset(), FileNames.TXN_INDEX);
           segment.setTxnSums(
-              TxnIndexSums.read(
-                  state.dir, FileNames.of(segment.baseOffset(), FileNames.TXN_INDEX)));
+              existing.contains(name) ? TxnIndexSums.read(state.dir, name) : TxnIndexSums.EMPTY);
         }
       }
     } catch (IOException e) {

@@ -75,7 +75,9 @@ class DamagedTxnIndexTest {
             fixture
                 .open(new LogOpenOptions(segment.equals("active"), 4, 0))
                 .abortedTransactions(0, 5))
-        .isEqualTo(expected);
+
+        // A transaction whose records compaction has removed needs no entry.
+        .isEqualTo(segment.equals("compacted") ? List.of() : expected);
   }
 
   private static void abort(PartitionLog log, int producer) throws Exception {
