@@ -25,6 +25,7 @@ import dev.tidemark.partition.hosting.IsolatedLeaders;
 import dev.tidemark.partition.hosting.ReplicaReporter;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.replication.Replication;
+import dev.tidemark.scrub.ClosedLogRepairs;
 import dev.tidemark.scrub.PeerChecks;
 import dev.tidemark.scrub.ReplicaPeers;
 import dev.tidemark.scrub.Scrubber;
@@ -131,6 +132,9 @@ final class ShardStorage {
             new PeerChecks(nodeId, shard, view, dialer, config.cluster().interBrokerListener()),
             new ReplicaPeers(nodeId, view, topicConfigs),
             config);
+    PeerChecks leaders =
+        new PeerChecks(nodeId, shard, view, dialer, config.cluster().interBrokerListener());
+    logs.setPatcher(new ClosedLogRepairs(shard.timers(), leaders)::start);
     view.addListener(logs);
     view.addListener((delta, image) -> openIfCaughtUp());
     node.register(index, this);

@@ -141,6 +141,10 @@ public final class ReplicaSlot {
     transitionTo(SlotState.DAMAGED, () -> damage = found);
   }
 
+  public void transitionToPatching() {
+    transitionTo(SlotState.PATCHING);
+  }
+
   public void transitionToMeasuring() {
     transitionTo(SlotState.MEASURING);
   }

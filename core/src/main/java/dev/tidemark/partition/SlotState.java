@@ -28,6 +28,8 @@ public enum SlotState {
   REOPENING,
   /** The files are damaged or missing. The replica waits for its withdrawal and for a leader. */
   DAMAGED,
+  /** Damaged batches are being overwritten with the leader's, so that the log can be reopened. */
+  PATCHING,
   /** The damaged replica checks that its new copy fits on the volume, until it does. */
   MEASURING,
   /** The damaged files are being set aside, so that an empty log can follow the leader. */
@@ -54,7 +56,8 @@ public enum SlotState {
       case FAILING -> EnumSet.of(FAILED, ORPHANED);
       case FAILED -> EnumSet.of(REOPENING, DELETING);
       case REOPENING -> EnumSet.of(SERVING, FAILED, DAMAGED, UNAVAILABLE, ORPHANED);
-      case DAMAGED -> EnumSet.of(MEASURING, DELETING);
+      case DAMAGED -> EnumSet.of(PATCHING, MEASURING, DELETING);
+      case PATCHING -> EnumSet.of(FAILED, DAMAGED, ORPHANED);
       case MEASURING -> EnumSet.of(DAMAGED, REPLACING, DELETING);
       case REPLACING -> EnumSet.of(FREE, DAMAGED, ORPHANED);
       case UNAVAILABLE, CLOSING, ORPHANED -> EnumSet.of(DELETING);
@@ -70,7 +73,15 @@ public enum SlotState {
   /** Whether the replica is assigned here, and clients get KAFKA_STORAGE_ERROR. */
   public boolean isOffline() {
     return switch (this) {
-      case SWITCHING, FAILING, FAILED, REOPENING, DAMAGED, MEASURING, REPLACING, UNAVAILABLE ->
+      case SWITCHING,
+          FAILING,
+          FAILED,
+          REOPENING,
+          DAMAGED,
+          PATCHING,
+          MEASURING,
+          REPLACING,
+          UNAVAILABLE ->
           true;
       case FREE, CLEARING, OPENING, SERVING, READ_ONLY, CLOSING, ORPHANED, DELETING -> false;
     };
@@ -81,9 +92,9 @@ public enum SlotState {
     return this == READ_ONLY || this == FAILING || this == FAILED || this == REOPENING;
   }
 
-  /** Whether the remedy is to copy the replica from its leader. */
+  /** Whether the remedy is to patch or copy the replica from its leader. */
   public boolean isDamaged() {
-    return this == DAMAGED || this == MEASURING || this == REPLACING;
+    return this == DAMAGED || this == PATCHING || this == MEASURING || this == REPLACING;
   }
 
   /** Whether a deletion must wait for a job that uses the directory. */

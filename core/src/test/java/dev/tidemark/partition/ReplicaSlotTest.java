@@ -152,6 +152,7 @@ class ReplicaSlotTest {
       case FAILED -> slot.transitionToFailed(failure);
       case REOPENING -> slot.transitionToReopening();
       case DAMAGED -> slot.transitionToDamaged(new ReplicaSlot.Damage(false, 0));
+      case PATCHING -> slot.transitionToPatching();
       case MEASURING -> slot.transitionToMeasuring();
       case REPLACING -> slot.transitionToReplacing(new ReplicaSlot.Damage(false, 0));
       case UNAVAILABLE -> slot.transitionToUnavailable();

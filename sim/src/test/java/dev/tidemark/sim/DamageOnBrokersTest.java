@@ -27,6 +27,8 @@ class DamageOnBrokersTest {
     stage.start(List.of(3));
     stage.losePower(List.of(3));
     stage.damage(3);
+    // No patch can be verified without the leader epochs.
+    stage.node(3).directoryOf(stage.dirName()).delete("leader-epoch-checkpoint");
     ByteBuffer damaged = stage.logBytes(3);
 
     for (int run = 0; run < 2; run++) {

@@ -170,4 +170,27 @@ class HarmlessRepairTest {
     assertThat(stage.isr()).hasSize(3);
     assertThat(stage.lostTails(3)).hasSize(1);
   }
+
+  /** The positions are in the base offset, the length, the leader epoch and a record. */
+  @ParameterizedTest
+  @ValueSource(ints = {7, 10, 15, 500})
+  void aBitThatRecoveryFindsIsPatchedWithoutSpaceForACopy(int position) throws IOException {
+    start(THREE, Map.of());
+    writeSegments(10);
+    write("key", "synced");
+    stage.stop(List.of(3));
+    stage.start(List.of(3));
+    stage.awaitIsr(THREE);
+    write("key", "unsynced");
+    stage.kill(List.of(3));
+    VirtualDisk disk = stage.node(3).machine().disk();
+    disk.faults().capacityBytes(disk.usedBytes() + 4_000_000);
+    disk.rot(dir(3).path() + "/00000000000000000009.log", position, 64);
+    stage.start(List.of(3));
+    runForMs(15_000);
+    write("key", "later");
+    assertThat(stage.isr()).hasSize(3);
+    assertThat(stage.logBytes(3).equals(stage.logBytes(1))).isTrue();
+    assertThat(stage.node(3).metadataLogDir().list()).noneMatch(name -> name.endsWith("-damaged"));
+  }
 }

@@ -22,12 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces each damaged or missing replica with an empty one, which is copied from its leader
- * (docs/decisions/0020-a-damaged-replica-is-copied-anew.md). Owned by the data shard.
+ * Patches each damaged replica, or else replaces it with an empty one, which is copied from its
+ * leader (docs/decisions/0020-a-damaged-replica-is-copied-anew.md). Owned by the data shard.
  *
- * <p>A replica is recreated only while another broker leads and after {@link ReplicaWithdrawals}
- * has removed it from ISR and ELR. Until then its files may be the best copy. They are kept
- * afterwards too, so the replica also waits for {@link SpaceForCopy}.
+ * <p>A replica is changed only while another broker leads and after {@link ReplicaWithdrawals} has
+ * removed it from ISR and ELR. Until then its files may be the best copy. They are kept afterwards
+ * too, so the replica also waits for {@link SpaceForCopy}.
  */
 final class DamagedReplicas {
   private static final Logger LOG =
@@ -41,6 +41,7 @@ final class DamagedReplicas {
   private final HostedLogs logs;
   private final Partitions partitions;
   private final ReplicaWithdrawals withdrawals;
+  private LogPatcher patcher = (id, dir, background, leader, onDone) -> onDone.accept(false);
   private boolean isScheduled;
 
   DamagedReplicas(
@@ -51,7 +52,11 @@ final class DamagedReplicas {
     this.withdrawals = withdrawals;
   }
 
-  /** Takes a replica offline until it is copied again. */
+  void setPatcher(LogPatcher patcher) {
+    this.patcher = patcher;
+  }
+
+  /** Takes a replica offline until it is patched or copied again. */
   void add(ReplicaSlot slot, boolean isDetached) {
     slot.transitionToDamaged(new ReplicaSlot.Damage(isDetached, 0));
     schedule();
@@ -82,6 +87,37 @@ final class DamagedReplicas {
   }
 
   private void repair(ReplicaSlot slot) {
+    LogId id = slot.id();
+    if (slot.state() != SlotState.DAMAGED || !canRecreate(slot)) {
+      return;
+    }
+    LogDirectory logDir = logs.logDirOf(id);
+    // A copy is measured only after patching has failed.
+    if (logDir == null || slot.damage().isDetached() || slot.damage().copyBytes() > 0) {
+      copy(slot);
+    } else if (logs.onlineLogDirs().contains(logDir)) {
+      slot.transitionToPatching();
+      patcher.patch(
+          id,
+          logDir.directory().directory(id.dirName()),
+          logs.failedIn(logDir).work(),
+          () -> canRecreate(slot) ? requireNonNull(logs.roles().state(id)).leader : -1,
+          isPatched -> onPatchingEnded(slot, logDir, isPatched));
+    }
+  }
+
+  private void onPatchingEnded(ReplicaSlot slot, LogDirectory logDir, boolean isPatched) {
+    if (slot.state() == SlotState.ORPHANED) {
+      logs.deletion().deleteClosed(slot);
+    } else if (isPatched && logs.isOpen()) {
+      logs.failedIn(logDir).interrupted(slot);
+    } else {
+      slot.transitionToDamaged(slot.damage());
+      copy(slot);
+    }
+  }
+
+  private void copy(ReplicaSlot slot) {
     LogId id = slot.id();
     List<LogDirectory> logDirs =
         logs.logDirs().stream().filter(one -> one.holds(id) || one.isCheckpointed(id)).toList();

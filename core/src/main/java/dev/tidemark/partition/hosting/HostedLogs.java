@@ -261,7 +261,11 @@ public final class HostedLogs implements MetadataListener {
     return slot.id().equals(id) && slot.state().isDamaged() && !slot.damage().isDetached();
   }
 
-  /** A replica is damaged, and can be repaired only by a copy from its leader. */
+  public void setPatcher(LogPatcher patcher) {
+    damaged.setPatcher(patcher);
+  }
+
+  /** A replica is damaged, and can be repaired only from its leader. */
   void onDamaged(ReplicaSlot slot) {
     if (replication.isClustered()) {
       damaged.add(slot, false);
