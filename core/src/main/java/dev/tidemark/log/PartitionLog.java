@@ -83,10 +83,11 @@ public final class PartitionLog implements AutoCloseable {
   }
 
   /**
-   * Writes the missing segment markers of a resumed log whose files were checked, as {@link #open}
-   * does. Blocks.
+   * Writes the missing segment markers of a resumed log whose files were checked, and loads the
+   * sums of its transaction indexes, as {@link #open} does. Blocks.
    */
-  public void markSegments() {
+  public void markSegments(List<String> fileNames) {
+    TxnIndexChecksum.loadSums(state, fileNames);
     SegmentMarkers.complete(state);
   }
 

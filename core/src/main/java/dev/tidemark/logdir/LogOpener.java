@@ -176,7 +176,7 @@ public final class LogOpener {
                 assigned, pending.directory(), summary, pending.options().cleanShutdown(), clock);
         if (resumed.log() != null) {
           resumed.log().manifest().loadFrom(names); // so that the shard need not
-          resumed.log().markSegments();
+          resumed.log().markSegments(names);
           syncIfRequired(resumed.log(), pending.syncedByReplay());
         }
         return resumed;
