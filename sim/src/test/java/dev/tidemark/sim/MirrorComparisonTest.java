@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -99,6 +100,9 @@ class MirrorComparisonTest {
     if (!joinsFirst) {
       mirror.broker(3).start();
     }
+    mirror.configure(ConfigResource.Type.TOPIC, T, "segment.ms", "60000");
+    mirror.runForMs(1_000);
+    put(mirror, "roll"); // so that a compaction mark passes the promotion
     mirror.runForMs(11 * 60_000); // the whole log is compared ten minutes after an election
 
     assertThat(mirror.isr(T)).hasSize(3);
@@ -144,7 +148,9 @@ class MirrorComparisonTest {
         Stream.of(keys)
             .map(key -> new SimpleRecord(timestampMs, key.getBytes(UTF_8), new byte[1]))
             .toArray(SimpleRecord[]::new);
-    assertThat(cluster.produceAll(1, T, MemoryRecords.withRecords(Compression.NONE, records)))
+    assertThat(
+            cluster.produceAll(
+                cluster.state(T).leader, T, MemoryRecords.withRecords(Compression.NONE, records)))
         .isEqualTo(Errors.NONE);
   }
 }

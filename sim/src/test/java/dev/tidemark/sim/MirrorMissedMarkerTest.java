@@ -154,7 +154,7 @@ class MirrorMissedMarkerTest {
   @Test
   void theMirrorStopsThoughTheSourcesNextLeaderStillHasTheTransaction() throws IOException {
     startWithOpenTransaction(1_000, List.of(2, 3));
-    source.configure(ConfigResource.Type.BROKER, "3", "log.cleaner.backoff.ms", "" + DAY_MS);
+    source.configure(ConfigResource.Type.BROKER, "3", "log.cleaner.io.max.bytes.per.second", "1");
     source.runForMs(16_000);
     setLink(mirror, LinkConfig.RATE, "0");
     source.runForMs(2_000);
@@ -163,7 +163,9 @@ class MirrorMissedMarkerTest {
       put(source, i + "x".repeat(200_000));
     }
     commitInNewEpoch();
+    compact(source); // a comparison waits for the stalled cleaner first
     compact(source);
+    assertThat(records(source, 2, T)).doesNotContain("1:ABORT");
     setLink(mirror, LinkConfig.RATE, "100000");
     mirror.await(() -> mirror.highWatermark(1, T) > 2);
     setLink(mirror, LinkConfig.RATE, "0");
