@@ -144,7 +144,7 @@ public final class JournalReplay {
     }
     new JournalReplay(logDir, List.of(), any -> recoveryPoint).restoreOne(id);
     // Also the marks of a write that is still in progress.
-    endMarks(partition, JournalMark.allIn(partition));
+    endMarks(partition, MarkFiles.allIn(partition));
     partition.sync();
   }
 
@@ -171,7 +171,7 @@ public final class JournalReplay {
 
   /** Whether a partition directory has a mark that has not ended. */
   public static boolean isNeededBy(Directory partition) throws IOException {
-    return !JournalMark.allIn(partition).isEmpty();
+    return !MarkFiles.allIn(partition).isEmpty();
   }
 
   /**
@@ -191,8 +191,8 @@ public final class JournalReplay {
    * otherwise take the copy for a log that has lost its mark.
    */
   public static void onCopied(Directory source, Directory copy) throws IOException {
-    if (!JournalMark.isLostIn(source)) {
-      JournalMark.createEnded(copy);
+    if (!MarkFiles.isLostIn(source)) {
+      MarkFiles.createEnded(copy);
     }
   }
 
@@ -267,7 +267,7 @@ public final class JournalReplay {
       return logDir.directory(name);
     }
     for (Directory other : allLogDirs) {
-      if (other.exists(name) && other.directory(name).exists(JournalMark.fileName(entry.token()))) {
+      if (other.exists(name) && other.directory(name).exists(MarkFiles.fileName(entry.token()))) {
         return other.directory(name);
       }
     }
@@ -309,7 +309,7 @@ public final class JournalReplay {
     // Any other mark may belong to a newer topic of this name, whose entries are not synced yet.
     forEachPartition(
         (id, log, partition) ->
-            endMarks(partition, log.targets.keySet().stream().map(JournalMark::fileName).toList()));
+            endMarks(partition, log.targets.keySet().stream().map(MarkFiles::fileName).toList()));
     // Even without a change, or a power loss could bring back a mark or segment that is gone now.
     forEachPartition((id, log, partition) -> partition.sync());
     Map<LogId, IOException> failed = new LinkedHashMap<>();
@@ -324,8 +324,7 @@ public final class JournalReplay {
 
   private static void checkForLostMark(LogId id, Restored log, Directory partition)
       throws IOException {
-    if (JournalMark.isLostIn(partition)
-        && id.topicId().equals(PartitionFiles.topicIdIn(partition))) {
+    if (MarkFiles.isLostIn(partition) && id.topicId().equals(PartitionFiles.topicIdIn(partition))) {
       // The entries were skipped, so the log must have their records already.
       ManifestFile.expectEnd(partition, log.endOffset);
     }
@@ -333,7 +332,7 @@ public final class JournalReplay {
 
   private static void endMarks(Directory partition, List<String> names) throws IOException {
     for (String name : names) {
-      JournalMark.end(partition, name);
+      MarkFiles.end(partition, name);
     }
   }
 

@@ -33,7 +33,7 @@ final class JournalTarget {
   static @Nullable JournalTarget open(Directory partition, JournalEntry entry, long recoveryPoint)
       throws IOException {
     String segment = FileNames.of(entry.segmentBaseOffset(), FileNames.LOG);
-    if (!partition.exists(JournalMark.fileName(entry.token())) || !partition.exists(segment)) {
+    if (!partition.exists(MarkFiles.fileName(entry.token())) || !partition.exists(segment)) {
       Probe.JOURNAL_ENTRY_OUTDATED.reached();
       return null;
     }

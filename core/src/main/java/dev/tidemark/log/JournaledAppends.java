@@ -75,7 +75,7 @@ final class JournaledAppends {
   void onClosing() throws IOException {
     if (mark != null) {
       mark.segment.syncIfKeptOpen();
-      JournalMark.end(log.dir(), mark.fileName());
+      MarkFiles.end(log.dir(), mark.fileName());
       mark = null;
     }
   }

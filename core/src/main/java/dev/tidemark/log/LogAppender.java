@@ -281,7 +281,7 @@ final class LogAppender {
       state.unsynced.markNamesChanged();
     }
     if (hasGap) {
-      SegmentMarkers.markSparse(state, active.baseOffset());
+      SegmentMarkers.markSparse(state.dir, state.unsynced, active.baseOffset());
     }
     int position = batches.position();
     int limit = batches.limit();

@@ -141,9 +141,9 @@ final class LogFlush {
   /** Call once the segment of the ended mark is synced. */
   private void changeMarks() throws IOException {
     if (marks.started() != null) {
-      marks.started().create(dir);
+      MarkFiles.create(dir, marks.started().token);
     } else if (marks.ended() != null) {
-      JournalMark.end(dir, marks.ended().fileName());
+      MarkFiles.end(dir, marks.ended().fileName());
     }
   }
 

@@ -59,9 +59,9 @@ final class LogRecovery {
       }
       PartitionFiles files = PartitionFiles.load(id, dir, names, state.unsynced);
       new LogRecovery(state, options, files).run();
-      SegmentMarkers.complete(state);
-      TxnIndexChecksum.updateAll(state);
-      TxnIndexChecksum.loadSums(state, names);
+      SegmentMarkers.complete(state.dir, state.segments);
+      TxnIndexChecksum.updateAll(state.dir);
+      TxnIndexChecksum.loadSums(state.dir, state.segments, names);
       return state;
     } catch (IOException | RuntimeException e) {
       try {

@@ -191,7 +191,7 @@ final class LogState {
     String reusedMark = journaled == null ? null : journaled.markReusedBy(baseOffset);
     return files -> {
       if (reusedMark != null) {
-        JournalMark.end(files, reusedMark);
+        MarkFiles.end(files, reusedMark);
       }
       Segment created = new Segment(files, baseOffset, 0, 0);
       try {

@@ -108,7 +108,7 @@ final class LogStatus {
   /** Fails the log and returns {@code cause} for the caller to throw. */
   IOException failed(String operation, IOException cause) {
     if (CorruptLogException.isLoss(cause) && !isClosedOrFailed()) {
-      SegmentMarkers.onLoss(log.state());
+      SegmentMarkers.onLoss(log.dir(), log.state().segments);
     }
     damaged |= failure == null && cause instanceof CorruptLogException;
     fail(operation + " failed, " + cause.getMessage());

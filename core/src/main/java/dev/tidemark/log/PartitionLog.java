@@ -87,8 +87,8 @@ public final class PartitionLog implements AutoCloseable {
    * sums of its transaction indexes, as {@link #open} does. Blocks.
    */
   public void markSegments(List<String> fileNames) {
-    TxnIndexChecksum.loadSums(state, fileNames);
-    SegmentMarkers.complete(state);
+    TxnIndexChecksum.loadSums(state.dir, state.segments, fileNames);
+    SegmentMarkers.complete(state.dir, state.segments);
   }
 
   /** False for an {@link #empty} log until its directory is created. */

@@ -29,7 +29,7 @@ public final class PreparedTruncation {
 
   private Replayed replay(LogState state) throws IOException {
     Segment segment = state.segments.get(Math.max(0, state.segments.floor(offset)));
-    Truncation.Boundary end = Truncation.boundary(segment, offset);
+    SegmentBoundary end = Truncation.boundary(segment, offset);
     long endOffset = Math.min(offset, end.endOffset());
     new ProducerReplay(state, false).run(endOffset);
     return new Replayed(

@@ -377,14 +377,14 @@ final class Segment {
    * Loads the largest timestamp without trusting the time index. For the startup, since it scans.
    */
   void loadMaxTimestamp(long nowMs) throws IOException {
-    var end = new Truncation.Boundary(size, Long.MAX_VALUE);
+    var end = new SegmentBoundary(size, Long.MAX_VALUE);
     setMaxTimestamp(
         new TimeIndexSearch(this, timeIndex())
             .findMax(end, TimeIndexSearch.STARTUP_SCAN_BYTES, nowMs));
   }
 
   /** The largest timestamp after a truncation. May scan the whole segment. */
-  TimeIndex.Entry maxTimestampBefore(Truncation.Boundary end, long nowMs) throws IOException {
+  TimeIndex.Entry maxTimestampBefore(SegmentBoundary end, long nowMs) throws IOException {
     return maxTimestampMs >= 0 && offsetOfMaxTimestamp < end.endOffset()
         ? new TimeIndex.Entry(maxTimestampMs, offsetOfMaxTimestamp)
         : new TimeIndexSearch(this, timeIndex()).findMax(end, Integer.MAX_VALUE, nowMs);

@@ -59,10 +59,11 @@ final class SegmentMarkers {
   }
 
   /** Call before the active segment gets a gap, which recovery would otherwise treat as damage. */
-  static void markSparse(LogState state, long baseOffset) throws IOException {
-    if (!isSparse(state.dir, baseOffset)) {
-      create(state.dir, SPARSE, baseOffset);
-      state.unsynced.markNamesChanged();
+  static void markSparse(Directory dir, UnsyncedFiles unsynced, long baseOffset)
+      throws IOException {
+    if (!isSparse(dir, baseOffset)) {
+      create(dir, SPARSE, baseOffset);
+      unsynced.markNamesChanged();
     }
   }
 
@@ -95,26 +96,26 @@ final class SegmentMarkers {
    * Writes any missing markers for an intact log. A log that an earlier release wrote may have
    * none.
    */
-  static void complete(LogState state) {
-    if (state.segments.count() == 1) {
+  static void complete(Directory dir, Segments segments) {
+    if (segments.count() == 1) {
       return;
     }
     try {
-      NavigableSet<Long> marked = offsetsIn(state.dir.list(), SEGMENT);
-      for (int i = 0; i < state.segments.count(); i++) {
-        long baseOffset = state.segments.get(i).baseOffset();
+      NavigableSet<Long> marked = offsetsIn(dir.list(), SEGMENT);
+      for (int i = 0; i < segments.count(); i++) {
+        long baseOffset = segments.get(i).baseOffset();
         if (marked.contains(baseOffset)) {
           continue;
         }
         if (i > 0
-            && SegmentEnd.of(state.dir, state.segments.get(i - 1).baseOffset(), baseOffset)
+            && SegmentEnd.of(dir, segments.get(i - 1).baseOffset(), baseOffset)
                 .isBelow(baseOffset)) {
-          create(state.dir, GAP, baseOffset);
+          create(dir, GAP, baseOffset);
         }
-        create(state.dir, SEGMENT, baseOffset);
+        create(dir, SEGMENT, baseOffset);
       }
     } catch (IOException e) {
-      warn(state, e);
+      warn(dir, e);
     }
   }
 
@@ -122,23 +123,23 @@ final class SegmentMarkers {
    * Writes markers for all segments of an open log after a read has found a segment missing or too
    * short, so that recovery detects the loss too.
    */
-  static void onLoss(LogState state) {
+  static void onLoss(Directory dir, Segments segments) {
     try {
-      for (int i = 0; i < state.segments.count(); i++) {
-        if (state.segments.get(i).size() > 0) {
-          create(state.dir, SEGMENT, state.segments.get(i).baseOffset());
+      for (int i = 0; i < segments.count(); i++) {
+        if (segments.get(i).size() > 0) {
+          create(dir, SEGMENT, segments.get(i).baseOffset());
         }
       }
     } catch (IOException e) {
-      warn(state, e);
+      warn(dir, e);
     }
   }
 
   /** Does not fail the log: on a full disk, retention must still be able to free space. */
-  private static void warn(LogState state, IOException e) {
+  private static void warn(Directory dir, IOException e) {
     LOG.warn(
         "Cannot write the segment markers of {}, so a lost segment may go unnoticed until the next start: {}",
-        state.id,
+        dir.path(),
         e.getMessage());
   }
 }

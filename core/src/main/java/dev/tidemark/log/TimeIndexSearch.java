@@ -37,8 +37,7 @@ final class TimeIndexSearch {
    *
    * @param maxScanBytes how far to look past the last entry if no timestamp there is larger
    */
-  TimeIndex.Entry findMax(Truncation.Boundary end, int maxScanBytes, long nowMs)
-      throws IOException {
+  TimeIndex.Entry findMax(SegmentBoundary end, int maxScanBytes, long nowMs) throws IOException {
     if (end.position() == 0) {
       return index.noEntry();
     }

@@ -49,7 +49,7 @@ final class Truncation {
     LOG.info(
         "[Log partition={}, dir={}] Truncating to offset {}", state.id, state.dir.path(), offset);
     Segment last = state.segments.get(state.segments.floor(offset));
-    Boundary boundary = boundary(last, offset);
+    SegmentBoundary boundary = boundary(last, offset);
     long end = boundary.endOffset();
     if (wouldUndoDeletion(offset, end)) {
       truncateFullyAndStartAt(Math.min(state.logStartOffset, offset));
@@ -107,30 +107,21 @@ final class Truncation {
   }
 
   /**
-   * Where a truncated segment ends.
-   *
-   * @param position that of the first batch to remove
-   * @param endOffset the offset after the last remaining batch. A log never ends in a compaction
-   *     gap: no file would record that end, so the next startup would find the log shortened.
-   */
-  record Boundary(int position, long endOffset) {}
-
-  /**
    * Finds the first batch to remove, and throws {@link CorruptLogException} if a base offset is
    * damaged. Taking the damage for a compaction gap would also remove records below {@code offset}.
    */
-  static Boundary boundary(Segment segment, long offset) throws IOException {
+  static SegmentBoundary boundary(Segment segment, long offset) throws IOException {
     OffsetSearch search = new OffsetSearch(segment, offset, true);
     int position = search.run(segment.offsetIndex());
     long endOffset = search.previousEndOffset();
     if (endOffset < offset && segment.checkedPositionOf(endOffset) != position) {
       throw OffsetSearch.outOfOrder(segment, position);
     }
-    return new Boundary(position, endOffset);
+    return new SegmentBoundary(position, endOffset);
   }
 
   private void truncateSegment(
-      Segment active, Boundary end, TimeIndex.Entry maxTimestamp, boolean syncDirFirst)
+      Segment active, SegmentBoundary end, TimeIndex.Entry maxTimestamp, boolean syncDirFirst)
       throws IOException {
     int position = end.position();
     long offset = end.endOffset();
@@ -183,7 +174,7 @@ final class Truncation {
       renames.startSegment(offset);
     } else if (last.size() > 0) {
       var none = new TimeIndex.Entry(TimeIndex.NO_TIMESTAMP, offset);
-      truncateSegment(last, new Boundary(0, offset), none, dropped);
+      truncateSegment(last, new SegmentBoundary(0, offset), none, dropped);
     }
     state.producers.clear();
     state.epochs.clear();

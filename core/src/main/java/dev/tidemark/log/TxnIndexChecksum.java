@@ -150,34 +150,34 @@ final class TxnIndexChecksum {
    * Brings the checksums of all segments up to date. Call after recovery has filled the indexes.
    * Failures are only logged, so that the log can be opened on a full disk.
    */
-  static void updateAll(LogState state) {
+  static void updateAll(Directory dir) {
     try {
-      for (long baseOffset : unverified(state.dir, state.dir.list())) {
-        if (state.dir.exists(FileNames.of(baseOffset, FileNames.TXN_INDEX))) {
-          update(state.dir, baseOffset, compute(state.dir, baseOffset));
+      for (long baseOffset : unverified(dir, dir.list())) {
+        if (dir.exists(FileNames.of(baseOffset, FileNames.TXN_INDEX))) {
+          update(dir, baseOffset, compute(dir, baseOffset));
         } else {
-          delete(state.dir, baseOffset);
+          delete(dir, baseOffset);
         }
       }
     } catch (IOException e) {
-      warn(state.dir, e);
+      warn(dir, e);
     }
   }
 
   /** Loads the sums of indexes that have just been checked, so that the shard need not. Blocks. */
-  static void loadSums(LogState state, List<String> names) {
+  static void loadSums(Directory dir, Segments segments, List<String> names) {
     Set<String> existing = new HashSet<>(names);
     try {
-      for (int i = 0; i < state.segments.count(); i++) {
-        Segment segment = state.segments.get(i);
+      for (int i = 0; i < segments.count(); i++) {
+        Segment segment = segments.get(i);
         if (segment.txnSums() == null) {
           String name = FileNames.of(segment.baseOffset(), FileNames.TXN_INDEX);
           segment.setTxnSums(
-              existing.contains(name) ? TxnIndexSums.read(state.dir, name) : TxnIndexSums.EMPTY);
+              existing.contains(name) ? TxnIndexSums.read(dir, name) : TxnIndexSums.EMPTY);
         }
       }
     } catch (IOException e) {
-      LOG.debug("The transaction indexes of {} are checked on first use", state.id, e);
+      LOG.debug("The transaction indexes of {} are checked on first use", dir.path(), e);
     }
   }
 

@@ -53,7 +53,7 @@ class JournalTest {
     node.write(node.openAndWarm(0), "flushed");
 
     assertThat(node.data().list()).containsExactly("meta.properties", "orders-0");
-    assertThat(JournalMark.allIn(node.logs.get(0).dir())).isEmpty();
+    assertThat(MarkFiles.allIn(node.logs.get(0).dir())).isEmpty();
   }
 
   @Test
@@ -228,7 +228,7 @@ class JournalTest {
     node.write(node.openAndWarm(0), "acknowledged");
     node.disk.powerLoss(1);
     Directory partition = node.data().directory("orders-0");
-    partition.delete(JournalMark.allIn(partition).get(0));
+    partition.delete(MarkFiles.allIn(partition).get(0));
     node.start();
 
     assertThat(node.expectedEnd(0)).isEqualTo(3);
@@ -311,11 +311,11 @@ class JournalTest {
     Directory second = node.disk.root().directory("second");
     Directory moved = second.directory("orders-0");
     moved.create();
-    moved.writeAtomically(JournalMark.fileName(42), new byte[0]);
+    moved.writeAtomically(MarkFiles.fileName(42), new byte[0]);
     node.otherLogDirs.add(second);
     node.start();
 
-    assertThat(moved.list()).containsExactly(JournalMark.fileName(42));
+    assertThat(moved.list()).containsExactly(MarkFiles.fileName(42));
   }
 
   @Test
