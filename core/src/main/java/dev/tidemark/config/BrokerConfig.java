@@ -3,10 +3,10 @@ package dev.tidemark.config;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.quorum.SnapshotConfig;
-import dev.tidemark.replica.LagRule;
 import dev.tidemark.replica.fetch.QuotaWindow;
 import dev.tidemark.replica.fetch.ReplicaFetcherConfig;
 import dev.tidemark.replica.fetch.ReplicaSessionConfig;
+import dev.tidemark.replica.isr.LagRule;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

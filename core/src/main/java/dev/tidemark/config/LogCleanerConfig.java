@@ -2,7 +2,7 @@ package dev.tidemark.config;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.tidemark.log.CleanerBounds;
+import dev.tidemark.log.cleaner.CleanerBounds;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,9 +1,9 @@
 package dev.tidemark.config;
 
-import dev.tidemark.replica.LagRule;
 import dev.tidemark.replica.fetch.QuotaWindow;
 import dev.tidemark.replica.fetch.ReplicaFetcherConfig;
 import dev.tidemark.replica.fetch.ReplicaSessionConfig;
+import dev.tidemark.replica.isr.LagRule;
 
 /**
  * A broker's replication configs.

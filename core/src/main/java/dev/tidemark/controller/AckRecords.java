@@ -1,5 +1,8 @@
 package dev.tidemark.controller;
 
+import dev.tidemark.controller.decision.Decision;
+import dev.tidemark.controller.liveness.HeartbeatAcks;
+import dev.tidemark.controller.loop.DecisionLoop;
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Timers;
 import java.util.List;

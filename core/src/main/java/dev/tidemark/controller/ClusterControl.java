@@ -2,6 +2,21 @@ package dev.tidemark.controller;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.tidemark.controller.broker.BrokerTransitions;
+import dev.tidemark.controller.broker.HeartbeatDecision;
+import dev.tidemark.controller.broker.RegistrationDecision;
+import dev.tidemark.controller.broker.RegistrationRules;
+import dev.tidemark.controller.decision.Decision;
+import dev.tidemark.controller.election.ElectionContext;
+import dev.tidemark.controller.election.MetadataDraft;
+import dev.tidemark.controller.election.PartitionChange;
+import dev.tidemark.controller.election.PartitionDeltas;
+import dev.tidemark.controller.election.PartitionKey;
+import dev.tidemark.controller.liveness.BrokerClocks;
+import dev.tidemark.controller.liveness.BrokerProbe;
+import dev.tidemark.controller.liveness.FencingProbes;
+import dev.tidemark.controller.liveness.HeartbeatAcks;
+import dev.tidemark.controller.loop.DecisionLoop;
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Probe;
 import dev.tidemark.env.Reply;

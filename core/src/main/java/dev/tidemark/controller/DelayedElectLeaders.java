@@ -1,5 +1,6 @@
 package dev.tidemark.controller;
 
+import dev.tidemark.controller.election.PartitionKey;
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Timers;
 import java.util.ArrayList;

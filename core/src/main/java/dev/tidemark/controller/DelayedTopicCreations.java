@@ -1,5 +1,11 @@
 package dev.tidemark.controller;
 
+import dev.tidemark.controller.decision.Decision;
+import dev.tidemark.controller.liveness.BrokerLiveness;
+import dev.tidemark.controller.liveness.RecentRemovals;
+import dev.tidemark.controller.loop.AdminOperation;
+import dev.tidemark.controller.loop.DecisionLoop;
+import dev.tidemark.controller.topic.TopicCreation;
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;

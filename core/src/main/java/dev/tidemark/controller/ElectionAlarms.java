@@ -1,5 +1,11 @@
 package dev.tidemark.controller;
 
+import dev.tidemark.controller.election.ElectionContext;
+import dev.tidemark.controller.election.LogComparison;
+import dev.tidemark.controller.election.MetadataDraft;
+import dev.tidemark.controller.election.PartitionChange;
+import dev.tidemark.controller.election.PartitionDeltas;
+import dev.tidemark.controller.loop.DecisionLoop;
 import dev.tidemark.env.Timers;
 import java.util.List;
 import java.util.Set;

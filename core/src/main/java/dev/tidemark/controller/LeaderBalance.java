@@ -1,5 +1,10 @@
 package dev.tidemark.controller;
 
+import dev.tidemark.controller.decision.Decision;
+import dev.tidemark.controller.election.ElectionContext;
+import dev.tidemark.controller.election.MetadataDraft;
+import dev.tidemark.controller.election.PartitionKey;
+import dev.tidemark.controller.loop.DecisionLoop;
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Timers;
 import dev.tidemark.metadata.BrokerControlConfig;

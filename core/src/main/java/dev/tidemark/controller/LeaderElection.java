@@ -1,5 +1,10 @@
 package dev.tidemark.controller;
 
+import dev.tidemark.controller.decision.Decision;
+import dev.tidemark.controller.election.ElectionContext;
+import dev.tidemark.controller.election.MetadataDraft;
+import dev.tidemark.controller.election.PartitionChange;
+import dev.tidemark.controller.election.PartitionKey;
 import dev.tidemark.metadata.RejectedException;
 import dev.tidemark.protocol.field.ElectionTargetField;
 import java.util.ArrayDeque;

@@ -1,5 +1,6 @@
 package dev.tidemark.controller;
 
+import dev.tidemark.controller.election.PartitionDeltas;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

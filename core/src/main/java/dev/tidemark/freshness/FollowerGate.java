@@ -1,6 +1,6 @@
 package dev.tidemark.freshness;
 
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.replica.PartitionFollower;
 
 /**

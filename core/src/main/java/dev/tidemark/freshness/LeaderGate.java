@@ -1,6 +1,6 @@
 package dev.tidemark.freshness;
 
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.replica.LeaderProofs;
 import dev.tidemark.replica.PartitionLeader;
 import java.util.HashMap;

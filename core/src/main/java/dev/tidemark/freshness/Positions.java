@@ -1,10 +1,10 @@
 package dev.tidemark.freshness;
 
-import dev.tidemark.log.EpochEnd;
-import dev.tidemark.log.LogOffsetOutOfRangeException;
-import dev.tidemark.log.LogRead;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.VerifiedReads;
+import dev.tidemark.log.common.LogOffsetOutOfRangeException;
+import dev.tidemark.log.common.LogRead;
+import dev.tidemark.log.epoch.EpochEnd;
 import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;

@@ -1,6 +1,6 @@
 package dev.tidemark.freshness;
 
-import dev.tidemark.log.AbortedTxn;
+import dev.tidemark.log.common.AbortedTxn;
 import java.util.List;
 
 /**

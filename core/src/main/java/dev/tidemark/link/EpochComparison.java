@@ -1,7 +1,7 @@
 package dev.tidemark.link;
 
-import dev.tidemark.log.EpochEnd;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.epoch.EpochEnd;
 
 /**
  * Finds how much of a mirror's log the source still has, from the source's OffsetForLeaderEpoch

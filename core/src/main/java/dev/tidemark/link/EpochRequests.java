@@ -1,7 +1,7 @@
 package dev.tidemark.link;
 
 import dev.tidemark.env.Timers;
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.membership.ControllerChannel;
 import dev.tidemark.protocol.PeerConnection;
 import dev.tidemark.protocol.field.PrivateField;

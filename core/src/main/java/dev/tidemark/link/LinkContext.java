@@ -1,7 +1,7 @@
 package dev.tidemark.link;
 
 import dev.tidemark.env.Shard;
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.replica.fetch.ReplicaFetcherConfig;
 import java.util.Map;
 

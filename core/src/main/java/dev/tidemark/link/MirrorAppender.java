@@ -2,9 +2,9 @@ package dev.tidemark.link;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.tidemark.log.AppendRejectedException;
-import dev.tidemark.log.EpochEnd;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.AppendRejectedException;
+import dev.tidemark.log.epoch.EpochEnd;
 import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.replica.PartitionLeader;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package dev.tidemark.link;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.log.PartitionLog;
-import dev.tidemark.log.ProducerEntry;
+import dev.tidemark.log.producer.ProducerEntry;
 import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.protocol.batch.BatchRecords;
 import dev.tidemark.protocol.batch.BatchRecords.EndMarker;

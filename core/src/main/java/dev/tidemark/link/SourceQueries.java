@@ -1,6 +1,6 @@
 package dev.tidemark.link;
 
-import dev.tidemark.log.EpochEnd;
+import dev.tidemark.log.epoch.EpochEnd;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

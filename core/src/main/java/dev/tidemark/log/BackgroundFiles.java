@@ -6,7 +6,11 @@ import dev.tidemark.env.Background;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Probe;
 import dev.tidemark.env.Reply;
+import dev.tidemark.log.file.DeferredRenames;
+import dev.tidemark.log.file.FileNames;
+import dev.tidemark.log.file.ForwardingDirectory;
 import dev.tidemark.log.manifest.LogEditor;
+import dev.tidemark.log.segment.Segment;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -233,7 +237,7 @@ final class BackgroundFiles {
     }
 
     @Override
-    Directory ready() {
+    protected Directory ready() {
       if (++calls % CALLS_PER_REPORT == 0) {
         background.onProgress();
       }

@@ -1,5 +1,6 @@
 package dev.tidemark.log;
 
+import dev.tidemark.log.common.AppendRejectedException;
 import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.protocol.batch.BatchRecords;
 import dev.tidemark.protocol.batch.BatchRules;

@@ -1,10 +1,20 @@
 package dev.tidemark.log;
 
 import dev.tidemark.env.Directory;
-import dev.tidemark.log.CleaningPlan.LastBatch;
-import dev.tidemark.log.CleaningPlan.Source;
+import dev.tidemark.log.cleaner.CleanedSegment;
+import dev.tidemark.log.cleaner.Cleaner;
+import dev.tidemark.log.cleaner.CleanerBounds;
+import dev.tidemark.log.cleaner.CleaningPlan;
+import dev.tidemark.log.cleaner.CleaningPlan.LastBatch;
+import dev.tidemark.log.cleaner.CleaningPlan.Source;
+import dev.tidemark.log.epoch.LeaderEpochs;
+import dev.tidemark.log.file.FileNames;
 import dev.tidemark.log.manifest.CompactionMark;
 import dev.tidemark.log.manifest.CompactionState;
+import dev.tidemark.log.producer.ProducerWindow;
+import dev.tidemark.log.segment.Segment;
+import dev.tidemark.log.segment.StoredBatchRules;
+import dev.tidemark.log.segment.TxnIndexChecksum;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,9 +1,12 @@
 package dev.tidemark.log;
 
+import dev.tidemark.log.cleaner.DirtySection;
 import dev.tidemark.log.manifest.CompactionMark;
 import dev.tidemark.log.manifest.CompactionState;
 import dev.tidemark.log.manifest.LogEdit;
 import dev.tidemark.log.manifest.ReplicaManifest;
+import dev.tidemark.log.segment.Segment;
+import dev.tidemark.log.segment.SegmentMarkers;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,15 @@
 package dev.tidemark.log;
 
 import dev.tidemark.env.SuggestedCommand;
+import dev.tidemark.log.common.AppendRejectedException;
+import dev.tidemark.log.common.LogOffsetOutOfRangeException;
+import dev.tidemark.log.common.LogRead;
+import dev.tidemark.log.epoch.LeaderEpochs;
 import dev.tidemark.log.manifest.LogEdit;
 import dev.tidemark.log.manifest.ReplicaManifest;
+import dev.tidemark.log.segment.BatchScanner;
+import dev.tidemark.log.segment.Segment;
+import dev.tidemark.log.segment.StoredBatchRules;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

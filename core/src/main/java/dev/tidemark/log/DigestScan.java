@@ -2,7 +2,14 @@ package dev.tidemark.log;
 
 import dev.tidemark.env.Shortage;
 import dev.tidemark.log.RangeDigest.Status;
+import dev.tidemark.log.cleaner.CleanedTransactions;
+import dev.tidemark.log.common.AbortedTxn;
+import dev.tidemark.log.common.CorruptLogException;
 import dev.tidemark.log.manifest.CompactionState;
+import dev.tidemark.log.producer.ProducerEntry;
+import dev.tidemark.log.segment.BatchScanner;
+import dev.tidemark.log.segment.Segment;
+import dev.tidemark.log.segment.StoredBatchRules;
 import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.protocol.batch.BatchRecords;
 import java.io.IOException;

@@ -2,6 +2,9 @@ package dev.tidemark.log;
 
 import dev.tidemark.env.LogFile;
 import dev.tidemark.log.JournaledAppends.MarkChange;
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.log.file.FileNames;
+import dev.tidemark.log.segment.Segment;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,6 +1,10 @@
 package dev.tidemark.log;
 
 import dev.tidemark.env.LogFile;
+import dev.tidemark.log.epoch.LeaderEpochs;
+import dev.tidemark.log.segment.BatchScanner;
+import dev.tidemark.log.segment.Segment;
+import dev.tidemark.log.segment.SegmentMarkers;
 import dev.tidemark.protocol.batch.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -8,6 +8,7 @@ import dev.tidemark.env.Probe;
 import dev.tidemark.env.Randomness;
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
+import dev.tidemark.log.journal.JournalEntry;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Makes the appends of many logs durable with one sync, like BookKeeper's journal. The new batches
  * of all logs that wait are copied into one file, and only that file is synced. The segments are
- * synced later ({@link JournalSections}), and after a crash {@link JournalReplay} writes the
+ * synced later ({@link JournalSections}), and after a crash {@code JournalReplay} writes the
  * batches into them again. Each data shard has one journal for each log directory, and owns it.
  *
  * <p>The journal never makes a log wait for more than its own sync, and never fails a log. Whatever

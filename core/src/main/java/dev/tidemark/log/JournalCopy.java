@@ -1,6 +1,7 @@
 package dev.tidemark.log;
 
 import dev.tidemark.env.FileSlice;
+import dev.tidemark.log.journal.JournalEntry;
 import dev.tidemark.protocol.batch.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,5 +1,8 @@
 package dev.tidemark.log;
 
+import dev.tidemark.log.journal.MarkFiles;
+import dev.tidemark.log.segment.Segment;
+
 /**
  * Permits the {@link Journal} to write into one segment of one log. On disk it is an empty file in
  * the partition directory with a random token in its name, and a replay applies only the entries

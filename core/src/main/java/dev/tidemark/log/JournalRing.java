@@ -1,9 +1,11 @@
 package dev.tidemark.log;
 
-import static dev.tidemark.log.JournalFormat.BLOCK_BYTES;
-import static dev.tidemark.log.JournalFormat.alignedUp;
+import static dev.tidemark.log.journal.JournalFormat.BLOCK_BYTES;
+import static dev.tidemark.log.journal.JournalFormat.alignedUp;
 
-import dev.tidemark.log.JournalFormat.Frame;
+import dev.tidemark.log.journal.JournalEntry;
+import dev.tidemark.log.journal.JournalFormat;
+import dev.tidemark.log.journal.JournalFormat.Frame;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,11 +1,12 @@
 package dev.tidemark.log;
 
-import static dev.tidemark.log.JournalFormat.BLOCK_BYTES;
+import static dev.tidemark.log.journal.JournalFormat.BLOCK_BYTES;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
-import dev.tidemark.log.JournalFormat.Frame;
-import dev.tidemark.log.JournalFormat.MinSize;
+import dev.tidemark.log.journal.JournalFormat;
+import dev.tidemark.log.journal.JournalFormat.Frame;
+import dev.tidemark.log.journal.JournalFormat.MinSize;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -2,6 +2,9 @@ package dev.tidemark.log;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.tidemark.log.journal.JournalEntry;
+import dev.tidemark.log.journal.MarkFiles;
+import dev.tidemark.log.segment.Segment;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

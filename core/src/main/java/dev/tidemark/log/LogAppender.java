@@ -1,6 +1,14 @@
 package dev.tidemark.log;
 
 import dev.tidemark.env.Probe;
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.common.AppendRejectedException;
+import dev.tidemark.log.common.AppendResult;
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.log.common.SegmentRollingException;
+import dev.tidemark.log.producer.ProducerWindow;
+import dev.tidemark.log.segment.Segment;
+import dev.tidemark.log.segment.SegmentMarkers;
 import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.protocol.batch.BatchRecords;
 import dev.tidemark.protocol.batch.BatchRules;

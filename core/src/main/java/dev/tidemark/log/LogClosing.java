@@ -1,5 +1,7 @@
 package dev.tidemark.log;
 
+import dev.tidemark.log.segment.Segment;
+import dev.tidemark.log.segment.TxnIndexChecksum;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -3,6 +3,8 @@ package dev.tidemark.log;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.log.JournaledAppends.MarkChange;
+import dev.tidemark.log.journal.MarkFiles;
+import dev.tidemark.log.segment.Segment;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,15 @@
 package dev.tidemark.log;
 
+import dev.tidemark.log.common.AbortedTxn;
+import dev.tidemark.log.common.CorruptLogException;
+import dev.tidemark.log.common.LogOffsetOutOfRangeException;
+import dev.tidemark.log.common.LogRead;
+import dev.tidemark.log.common.TimestampedOffset;
+import dev.tidemark.log.segment.BatchScanner;
+import dev.tidemark.log.segment.OffsetSearch;
+import dev.tidemark.log.segment.ReadEnd;
+import dev.tidemark.log.segment.Segment;
+import dev.tidemark.log.segment.TimeIndex;
 import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.protocol.batch.BatchRecords;
 import java.io.IOException;

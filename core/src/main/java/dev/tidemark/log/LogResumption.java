@@ -2,6 +2,14 @@ package dev.tidemark.log;
 
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Directory;
+import dev.tidemark.log.common.CorruptLogException;
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.log.common.LogId;
+import dev.tidemark.log.epoch.LeaderEpochs;
+import dev.tidemark.log.producer.ProducerSnapshot;
+import dev.tidemark.log.producer.ProducerWindow;
+import dev.tidemark.log.segment.Segment;
+import dev.tidemark.log.segment.SegmentSummary;
 import java.util.List;
 
 /** Restores a log's state from a {@link LogSummary}, without reading its files. */

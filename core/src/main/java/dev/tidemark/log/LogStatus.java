@@ -1,6 +1,9 @@
 package dev.tidemark.log;
 
 import dev.tidemark.env.Shortage;
+import dev.tidemark.log.common.AppendRejectedException;
+import dev.tidemark.log.common.CorruptLogException;
+import dev.tidemark.log.segment.SegmentMarkers;
 import java.io.IOException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;

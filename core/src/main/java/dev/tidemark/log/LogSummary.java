@@ -1,8 +1,17 @@
 package dev.tidemark.log;
 
 import dev.tidemark.env.Directory;
+import dev.tidemark.log.common.LogId;
+import dev.tidemark.log.epoch.EpochStart;
+import dev.tidemark.log.file.FileNames;
+import dev.tidemark.log.file.PartitionFiles;
 import dev.tidemark.log.manifest.ManifestFile;
 import dev.tidemark.log.manifest.ReplicaManifest;
+import dev.tidemark.log.producer.ProducerSnapshot;
+import dev.tidemark.log.segment.SegmentMarkers;
+import dev.tidemark.log.segment.SegmentSummary;
+import dev.tidemark.log.segment.TxnIndexChecksum;
+import dev.tidemark.log.segment.TxnIndexSums;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,8 @@
 package dev.tidemark.log;
 
 import dev.tidemark.env.Directory;
+import dev.tidemark.log.epoch.LeaderEpochs;
+import dev.tidemark.log.file.ReadOnlyDirectory;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,6 +1,10 @@
 package dev.tidemark.log;
 
 import dev.tidemark.env.Probe;
+import dev.tidemark.log.producer.ProducerState;
+import dev.tidemark.log.segment.Segment;
+import dev.tidemark.log.segment.SegmentBoundary;
+import dev.tidemark.log.segment.TimeIndex;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,7 @@
 package dev.tidemark.log;
 
 import dev.tidemark.env.Clock;
+import dev.tidemark.log.common.AppendRejectedException;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;

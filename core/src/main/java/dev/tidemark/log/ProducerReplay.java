@@ -1,6 +1,12 @@
 package dev.tidemark.log;
 
+import dev.tidemark.log.common.AbortedTxn;
 import dev.tidemark.log.manifest.ReplicaManifest;
+import dev.tidemark.log.producer.ProducerSnapshots;
+import dev.tidemark.log.producer.ProducerWindow;
+import dev.tidemark.log.segment.BatchScanner;
+import dev.tidemark.log.segment.OffsetSearch;
+import dev.tidemark.log.segment.Segment;
 import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.protocol.batch.EpochMarker;
 import java.io.IOException;
@@ -37,7 +43,7 @@ final class ProducerReplay {
 
   /**
    * Configures the replay for a log that is being opened. A damaged batch header can make a replay
-   * miss an open transaction, so the replay normally throws {@link CorruptLogException} on one.
+   * miss an open transaction, so the replay normally throws {@code CorruptLogException} on one.
    * That check is turned off for a log with no other replica, since there is no copy to replace it
    * with.
    */

@@ -1,5 +1,10 @@
 package dev.tidemark.log;
 
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.log.common.LogOffsetOutOfRangeException;
+import dev.tidemark.log.file.FileNames;
+import dev.tidemark.log.producer.ProducerSnapshots;
+import dev.tidemark.log.segment.Segment;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,11 @@
 package dev.tidemark.log;
 
 import dev.tidemark.env.Directory;
+import dev.tidemark.log.common.CorruptLogException;
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.log.file.FileNames;
+import dev.tidemark.log.segment.SegmentEnd;
+import dev.tidemark.log.segment.SegmentMarkers;
 import java.io.IOException;
 import java.util.List;
 import java.util.NavigableSet;

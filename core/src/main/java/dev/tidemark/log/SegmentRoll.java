@@ -1,6 +1,13 @@
 package dev.tidemark.log;
 
 import dev.tidemark.env.Directory;
+import dev.tidemark.log.file.UnsyncedFiles;
+import dev.tidemark.log.producer.ProducerSnapshot;
+import dev.tidemark.log.producer.ProducerSnapshots;
+import dev.tidemark.log.segment.Segment;
+import dev.tidemark.log.segment.SegmentMarkers;
+import dev.tidemark.log.segment.TxnIndexChecksum;
+import dev.tidemark.log.segment.TxnIndexSums;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,10 @@ package dev.tidemark.log;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
+import dev.tidemark.log.epoch.EpochEnd;
+import dev.tidemark.log.epoch.LeaderEpochs;
+import dev.tidemark.log.file.FileNames;
+import dev.tidemark.log.segment.BatchScanner;
 import dev.tidemark.protocol.batch.BatchHeader;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;

@@ -2,6 +2,7 @@ package dev.tidemark.log;
 
 import dev.tidemark.env.Background;
 import dev.tidemark.env.Reply;
+import dev.tidemark.log.common.TimestampedOffset;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;

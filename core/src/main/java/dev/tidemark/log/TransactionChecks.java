@@ -1,6 +1,9 @@
 package dev.tidemark.log;
 
 import dev.tidemark.env.Probe;
+import dev.tidemark.log.common.AppendRejectedException;
+import dev.tidemark.log.producer.ProducerState;
+import dev.tidemark.log.producer.ProducerWindow;
 import dev.tidemark.protocol.batch.BatchHeader;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;

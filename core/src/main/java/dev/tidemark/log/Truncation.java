@@ -3,8 +3,17 @@ package dev.tidemark.log;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.env.Probe;
+import dev.tidemark.log.file.DeferredRenames;
+import dev.tidemark.log.file.FileNames;
+import dev.tidemark.log.file.UnsyncedFiles;
 import dev.tidemark.log.manifest.CompactionState;
 import dev.tidemark.log.manifest.LogEdit;
+import dev.tidemark.log.producer.ProducerState;
+import dev.tidemark.log.segment.OffsetSearch;
+import dev.tidemark.log.segment.Segment;
+import dev.tidemark.log.segment.SegmentBoundary;
+import dev.tidemark.log.segment.SegmentMarkers;
+import dev.tidemark.log.segment.TimeIndex;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -107,7 +116,7 @@ final class Truncation {
   }
 
   /**
-   * Finds the first batch to remove, and throws {@link CorruptLogException} if a base offset is
+   * Finds the first batch to remove, and throws {@code CorruptLogException} if a base offset is
    * damaged. Taking the damage for a compaction gap would also remove records below {@code offset}.
    */
   static SegmentBoundary boundary(Segment segment, long offset) throws IOException {

@@ -3,6 +3,8 @@ package dev.tidemark.log;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
+import dev.tidemark.log.file.FileNames;
+import dev.tidemark.log.segment.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,6 +1,9 @@
 package dev.tidemark.log;
 
 import dev.tidemark.env.SuggestedCommand;
+import dev.tidemark.log.common.CorruptLogException;
+import dev.tidemark.log.common.LogRead;
+import dev.tidemark.log.segment.StoredBatchRules;
 import dev.tidemark.protocol.batch.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package dev.tidemark.logdir;
 
-import dev.tidemark.log.LogConfig;
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.shard.ShardPlacement.Share;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.tidemark.logdir;
 
 import dev.tidemark.env.Directory;
-import dev.tidemark.log.CorruptLogException;
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.CorruptLogException;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.shard.ShardPlacement.Share;
 import java.io.IOException;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.tidemark.logdir;
 
 import dev.tidemark.env.Directory;
-import dev.tidemark.log.CorruptLogException;
-import dev.tidemark.log.LogId;
-import dev.tidemark.log.OffsetCheckpoint;
+import dev.tidemark.log.common.CorruptLogException;
+import dev.tidemark.log.common.LogId;
+import dev.tidemark.log.file.OffsetCheckpoint;
 import dev.tidemark.log.manifest.LegacyImport;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

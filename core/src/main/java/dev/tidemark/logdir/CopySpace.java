@@ -1,7 +1,7 @@
 package dev.tidemark.logdir;
 
 import dev.tidemark.env.Directory;
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;

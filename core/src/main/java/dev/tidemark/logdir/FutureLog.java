@@ -5,12 +5,12 @@ import dev.tidemark.env.Directory;
 import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.log.CopySource;
-import dev.tidemark.log.JournalReplay;
-import dev.tidemark.log.LogConfig;
-import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.TailCopy;
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.log.common.LogId;
+import dev.tidemark.log.journal.JournalReplay;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

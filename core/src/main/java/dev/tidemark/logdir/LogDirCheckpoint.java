@@ -1,10 +1,10 @@
 package dev.tidemark.logdir;
 
 import dev.tidemark.env.Directory;
-import dev.tidemark.log.CorruptLogException;
-import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogSummary;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.CorruptLogException;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.replica.HostedReplica;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;

@@ -2,7 +2,7 @@ package dev.tidemark.logdir;
 
 import dev.tidemark.env.Background;
 import dev.tidemark.env.Directory;
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import java.util.List;
 import java.util.function.Predicate;
 

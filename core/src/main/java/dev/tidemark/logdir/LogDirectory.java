@@ -4,11 +4,11 @@ import static dev.tidemark.logdir.PartitionDirectoryNames.suffixed;
 
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Directory;
-import dev.tidemark.log.CorruptLogException;
-import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogOpenOptions;
-import dev.tidemark.log.OffsetCheckpoint;
 import dev.tidemark.log.TailCopy;
+import dev.tidemark.log.common.CorruptLogException;
+import dev.tidemark.log.common.LogId;
+import dev.tidemark.log.file.OffsetCheckpoint;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

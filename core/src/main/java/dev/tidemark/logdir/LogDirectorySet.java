@@ -1,7 +1,7 @@
 package dev.tidemark.logdir;
 
-import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.LogId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

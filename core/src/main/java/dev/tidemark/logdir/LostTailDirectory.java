@@ -1,10 +1,10 @@
 package dev.tidemark.logdir;
 
 import dev.tidemark.env.Directory;
-import dev.tidemark.log.LogId;
 import dev.tidemark.log.TailCopy;
-import dev.tidemark.replica.LostTail;
-import dev.tidemark.replica.LostTails;
+import dev.tidemark.log.common.LogId;
+import dev.tidemark.replica.losttail.LostTail;
+import dev.tidemark.replica.losttail.LostTails;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,9 +2,9 @@ package dev.tidemark.logdir;
 
 import dev.tidemark.env.Background;
 import dev.tidemark.env.Reply;
-import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogSummary;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.shard.ShardPlacement.Share;
 import java.io.IOException;
 import java.util.ArrayDeque;

@@ -1,8 +1,8 @@
 package dev.tidemark.logdir;
 
 import dev.tidemark.env.Directory;
-import dev.tidemark.log.LogId;
-import dev.tidemark.log.PartitionFiles;
+import dev.tidemark.log.common.LogId;
+import dev.tidemark.log.file.PartitionFiles;
 import dev.tidemark.log.manifest.ManifestFile;
 import dev.tidemark.log.manifest.ReplicaManifest;
 import dev.tidemark.quorum.SingleVoterLog;

@@ -1,7 +1,7 @@
 package dev.tidemark.maintenance;
 
-import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.logdir.LogDirCheckpoint;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.logdir.ShardCheckpoint;

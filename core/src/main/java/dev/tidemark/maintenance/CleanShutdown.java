@@ -1,8 +1,8 @@
 package dev.tidemark.maintenance;
 
 import dev.tidemark.env.Shard;
-import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.logdir.LogCloser;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.partition.Partitions;

@@ -1,9 +1,9 @@
 package dev.tidemark.membership;
 
 import dev.tidemark.config.LifecycleConfig;
-import dev.tidemark.controller.BrokerIncarnation;
-import dev.tidemark.controller.RegisteredSession;
-import dev.tidemark.controller.ReplicaReportsField;
+import dev.tidemark.controller.broker.BrokerIncarnation;
+import dev.tidemark.controller.election.ReplicaReportsField;
+import dev.tidemark.controller.liveness.RegisteredSession;
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;

@@ -3,7 +3,7 @@ package dev.tidemark.membership;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.env.Reply;
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.protocol.PeerConnection;

@@ -1,6 +1,6 @@
 package dev.tidemark.membership;
 
-import dev.tidemark.controller.RoundRobinQueue;
+import dev.tidemark.controller.loop.RoundRobinQueue;
 import dev.tidemark.protocol.PeerConnection;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.tidemark.membership;
 
 import dev.tidemark.env.Reply;
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;

@@ -1,6 +1,6 @@
 package dev.tidemark.metadata;
 
-import dev.tidemark.log.LogConfig;
+import dev.tidemark.log.common.LogConfig;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.tidemark.metadata;
 
-import dev.tidemark.log.EpochStart;
+import dev.tidemark.log.epoch.EpochStart;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 

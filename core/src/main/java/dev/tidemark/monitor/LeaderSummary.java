@@ -1,9 +1,9 @@
 package dev.tidemark.monitor;
 
-import dev.tidemark.replica.FollowerStatus;
-import dev.tidemark.replica.LeaderStatus;
 import dev.tidemark.replica.PartitionLeader;
-import dev.tidemark.replica.Throughput;
+import dev.tidemark.replica.stats.FollowerStatus;
+import dev.tidemark.replica.stats.LeaderStatus;
+import dev.tidemark.replica.stats.Throughput;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

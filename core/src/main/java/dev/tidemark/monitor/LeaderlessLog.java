@@ -1,9 +1,9 @@
 package dev.tidemark.monitor;
 
-import dev.tidemark.log.EpochStart;
+import dev.tidemark.log.epoch.EpochStart;
 import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.replica.PartitionReplica;
-import dev.tidemark.replica.SeenLeader;
+import dev.tidemark.replica.losttail.SeenLeader;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

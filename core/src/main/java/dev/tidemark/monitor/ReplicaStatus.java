@@ -1,7 +1,7 @@
 package dev.tidemark.monitor;
 
 import dev.tidemark.link.MirrorStatus;
-import dev.tidemark.replica.LeaderStatus;
+import dev.tidemark.replica.stats.LeaderStatus;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package dev.tidemark.monitor;
 
-import dev.tidemark.compare.ReplicaDifference;
 import dev.tidemark.group.GroupStatus;
 import dev.tidemark.link.SyncStatus;
-import dev.tidemark.scrub.DamagedRange;
+import dev.tidemark.repair.compare.ReplicaDifference;
+import dev.tidemark.repair.scrub.DamagedRange;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;

@@ -2,14 +2,14 @@ package dev.tidemark.node;
 
 import dev.tidemark.env.Shard;
 import dev.tidemark.group.OffsetsPartitions;
-import dev.tidemark.log.AppendOrigin;
-import dev.tidemark.log.AppendRejectedException;
-import dev.tidemark.log.LogOffsetOutOfRangeException;
-import dev.tidemark.log.LogRead;
 import dev.tidemark.log.Prefetch;
 import dev.tidemark.log.TransactionChecks;
 import dev.tidemark.log.TransactionGuard;
 import dev.tidemark.log.VerifiedReads;
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.common.AppendRejectedException;
+import dev.tidemark.log.common.LogOffsetOutOfRangeException;
+import dev.tidemark.log.common.LogRead;
 import dev.tidemark.partition.Partitions;
 import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.replica.HighWatermarkListener;

@@ -1,6 +1,6 @@
 package dev.tidemark.node;
 
-import dev.tidemark.controller.BrokerProbe;
+import dev.tidemark.controller.liveness.BrokerProbe;
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.metadata.InterBrokerListener;

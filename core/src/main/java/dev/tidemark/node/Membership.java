@@ -2,7 +2,7 @@ package dev.tidemark.node;
 
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.ClusterConfig;
-import dev.tidemark.controller.BrokerIncarnation;
+import dev.tidemark.controller.broker.BrokerIncarnation;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Shard;
 import dev.tidemark.logdir.BrokerEpochFiles;

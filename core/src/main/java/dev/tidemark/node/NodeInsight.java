@@ -1,9 +1,9 @@
 package dev.tidemark.node;
 
-import dev.tidemark.compare.ReplicaDifference;
 import dev.tidemark.link.MirrorStatus;
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.monitor.ReplicationMonitor;
+import dev.tidemark.repair.compare.ReplicaDifference;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;

@@ -10,7 +10,7 @@ import dev.tidemark.partition.hosting.HostedLogs;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
-import dev.tidemark.replica.TopicStats;
+import dev.tidemark.replica.stats.TopicStats;
 import dev.tidemark.share.ShareStats;
 import java.util.List;
 import java.util.function.LongSupplier;

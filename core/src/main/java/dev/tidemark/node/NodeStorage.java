@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
-import dev.tidemark.log.LogConfig;
+import dev.tidemark.log.common.LogConfig;
 import dev.tidemark.logdir.AssignedLog;
 import dev.tidemark.logdir.BrokerEpochFiles;
 import dev.tidemark.logdir.LogDirWork;

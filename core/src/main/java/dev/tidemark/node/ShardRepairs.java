@@ -1,12 +1,12 @@
 package dev.tidemark.node;
 
-import dev.tidemark.compare.ReplicaComparer;
-import dev.tidemark.log.LogId;
-import dev.tidemark.replica.FollowerProof;
+import dev.tidemark.log.common.LogId;
+import dev.tidemark.repair.compare.ReplicaComparer;
+import dev.tidemark.repair.scrub.SourceChecks;
 import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.ReplicaRepairs;
-import dev.tidemark.scrub.SourceChecks;
+import dev.tidemark.replica.isr.FollowerProof;
 import java.util.function.BooleanSupplier;
 
 /** Connects a shard's replicas to the comparer and to the checks of other brokers' logs. */

@@ -11,7 +11,7 @@ import dev.tidemark.group.BackgroundStart;
 import dev.tidemark.group.GroupCoordination;
 import dev.tidemark.group.OffsetsPartitions;
 import dev.tidemark.group.ShareCoordination;
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.metadata.EffectiveConfigs;
 import dev.tidemark.metadata.GroupConfigs;
 import dev.tidemark.metadata.MetadataView;

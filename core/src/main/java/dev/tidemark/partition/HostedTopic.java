@@ -2,7 +2,7 @@ package dev.tidemark.partition;
 
 import dev.tidemark.logdir.AssignedLog;
 import dev.tidemark.replica.HostedReplica;
-import dev.tidemark.replica.TopicStats;
+import dev.tidemark.replica.stats.TopicStats;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,17 +1,17 @@
 package dev.tidemark.partition;
 
 import dev.tidemark.log.ActiveLogs;
-import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.ProducerLimit;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.logdir.AssignedLog;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.LeaderProofs;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
-import dev.tidemark.replica.TopicStats;
 import dev.tidemark.replica.fetch.LedPartitions;
+import dev.tidemark.replica.stats.TopicStats;
 import dev.tidemark.shard.ShardPlacement.Share;
 import java.util.ArrayDeque;
 import java.util.Collection;

@@ -2,7 +2,7 @@ package dev.tidemark.partition;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.logdir.AssignedLog;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.replica.HostedReplica;

@@ -1,6 +1,6 @@
 package dev.tidemark.quorum;
 
-import dev.tidemark.log.CorruptLogException;
+import dev.tidemark.log.common.CorruptLogException;
 import java.io.IOException;
 
 /**

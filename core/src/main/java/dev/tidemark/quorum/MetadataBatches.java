@@ -1,7 +1,7 @@
 package dev.tidemark.quorum;
 
 import dev.tidemark.env.FileSlice;
-import dev.tidemark.log.CorruptLogException;
+import dev.tidemark.log.common.CorruptLogException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
-import dev.tidemark.log.CorruptLogException;
+import dev.tidemark.log.common.CorruptLogException;
 import dev.tidemark.shard.ShardCalls;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -3,7 +3,7 @@ package dev.tidemark.quorum;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
-import dev.tidemark.log.CorruptLogException;
+import dev.tidemark.log.common.CorruptLogException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

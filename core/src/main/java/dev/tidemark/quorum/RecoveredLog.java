@@ -2,13 +2,13 @@ package dev.tidemark.quorum;
 
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Directory;
-import dev.tidemark.log.CorruptLogException;
-import dev.tidemark.log.EpochEnd;
-import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.SyncedLogCheck;
 import dev.tidemark.log.SyncedLogRepair;
+import dev.tidemark.log.common.CorruptLogException;
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.log.epoch.EpochEnd;
 import dev.tidemark.quorum.DamageAdvice.Role;
 import java.io.IOException;
 import java.util.List;

@@ -1,8 +1,9 @@
 package dev.tidemark.replica;
 
-import dev.tidemark.log.EpochStart;
-import dev.tidemark.log.LogRead;
+import dev.tidemark.log.common.LogRead;
+import dev.tidemark.log.epoch.EpochStart;
 import dev.tidemark.protocol.batch.BatchHeader;
+import dev.tidemark.replica.isr.FollowerFetch;
 import java.nio.ByteBuffer;
 import java.util.List;
 

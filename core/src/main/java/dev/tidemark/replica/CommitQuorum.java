@@ -1,5 +1,7 @@
 package dev.tidemark.replica;
 
+import dev.tidemark.replica.isr.CommittedPartition;
+import dev.tidemark.replica.isr.ReplicaProgress;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;

@@ -1,8 +1,9 @@
 package dev.tidemark.replica;
 
-import dev.tidemark.log.EpochEnd;
-import dev.tidemark.log.LogOffsetOutOfRangeException;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.LogOffsetOutOfRangeException;
+import dev.tidemark.log.epoch.EpochEnd;
+import dev.tidemark.replica.isr.FollowerFetch;
 import org.jspecify.annotations.Nullable;
 
 /**

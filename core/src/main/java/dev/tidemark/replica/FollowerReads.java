@@ -1,10 +1,12 @@
 package dev.tidemark.replica;
 
 import dev.tidemark.env.Probe;
-import dev.tidemark.log.EpochEnd;
-import dev.tidemark.log.LogOffsetOutOfRangeException;
-import dev.tidemark.log.LogRead;
+import dev.tidemark.log.common.LogOffsetOutOfRangeException;
+import dev.tidemark.log.common.LogRead;
+import dev.tidemark.log.epoch.EpochEnd;
 import dev.tidemark.log.manifest.PurgeMark;
+import dev.tidemark.replica.isr.FollowerFetch;
+import dev.tidemark.replica.isr.ReplicaProgress;
 import java.io.IOException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;

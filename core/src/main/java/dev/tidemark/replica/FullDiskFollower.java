@@ -1,7 +1,7 @@
 package dev.tidemark.replica;
 
-import dev.tidemark.log.EpochEnd;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.epoch.EpochEnd;
 import java.io.IOException;
 
 /**

@@ -3,6 +3,10 @@ package dev.tidemark.replica;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.replica.isr.CommittedPartition;
+import dev.tidemark.replica.losttail.ElectionLoss;
+import dev.tidemark.replica.losttail.SeenLeader;
+import dev.tidemark.replica.stats.TopicStats;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

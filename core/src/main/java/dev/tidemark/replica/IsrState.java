@@ -1,7 +1,14 @@
 package dev.tidemark.replica;
 
 import dev.tidemark.env.Probe;
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
+import dev.tidemark.replica.isr.CommittedIsr;
+import dev.tidemark.replica.isr.CommittedPartition;
+import dev.tidemark.replica.isr.FollowerProof;
+import dev.tidemark.replica.isr.IsrMember;
+import dev.tidemark.replica.isr.IsrProposal;
+import dev.tidemark.replica.isr.IsrVerdict;
+import dev.tidemark.replica.isr.ReplicaProgress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

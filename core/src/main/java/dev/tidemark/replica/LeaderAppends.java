@@ -1,11 +1,11 @@
 package dev.tidemark.replica;
 
 import dev.tidemark.env.Probe;
-import dev.tidemark.log.AppendOrigin;
-import dev.tidemark.log.AppendRejectedException;
-import dev.tidemark.log.AppendResult;
-import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.common.AppendRejectedException;
+import dev.tidemark.log.common.AppendResult;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.protocol.batch.EpochMarker;
 import java.io.IOException;

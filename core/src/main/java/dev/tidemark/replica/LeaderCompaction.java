@@ -1,8 +1,9 @@
 package dev.tidemark.replica;
 
 import dev.tidemark.log.CompactionMarks;
-import dev.tidemark.log.DirtySection;
+import dev.tidemark.log.cleaner.DirtySection;
 import dev.tidemark.log.manifest.CompactionState;
+import dev.tidemark.replica.isr.FollowerFetch;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

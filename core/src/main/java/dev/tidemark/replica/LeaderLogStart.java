@@ -1,5 +1,7 @@
 package dev.tidemark.replica;
 
+import dev.tidemark.replica.isr.FollowerFetch;
+
 /**
  * Persists a leader's log start offset and propagates it to the followers (KIP-107). Owned by the
  * shard.

@@ -1,6 +1,12 @@
 package dev.tidemark.replica;
 
-import dev.tidemark.log.LogRead;
+import dev.tidemark.log.common.LogRead;
+import dev.tidemark.replica.isr.ReplicaProgress;
+import dev.tidemark.replica.stats.CommitTimer;
+import dev.tidemark.replica.stats.FollowerStatus;
+import dev.tidemark.replica.stats.LeaderStatus;
+import dev.tidemark.replica.stats.RateMeter;
+import dev.tidemark.replica.stats.Throughput;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,7 @@
 package dev.tidemark.replica;
 
+import dev.tidemark.replica.isr.ReplicaRounds;
+
 /**
  * Observes a partition leader while registered. It is called on the partition's shard, inside the
  * operation that caused the change, so it should only record the change and act on it later.

@@ -1,5 +1,6 @@
 package dev.tidemark.replica;
 
+import dev.tidemark.replica.isr.ReplicaRounds;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.tidemark.replica;
 
-import dev.tidemark.log.EpochEnd;
+import dev.tidemark.log.epoch.EpochEnd;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;

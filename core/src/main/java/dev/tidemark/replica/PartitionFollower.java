@@ -3,11 +3,12 @@ package dev.tidemark.replica;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.env.Probe;
-import dev.tidemark.log.AppendRejectedException;
-import dev.tidemark.log.AppendResult;
-import dev.tidemark.log.EpochEnd;
-import dev.tidemark.log.LogOffsetOutOfRangeException;
-import dev.tidemark.log.SegmentRollingException;
+import dev.tidemark.log.common.AppendRejectedException;
+import dev.tidemark.log.common.AppendResult;
+import dev.tidemark.log.common.LogOffsetOutOfRangeException;
+import dev.tidemark.log.common.SegmentRollingException;
+import dev.tidemark.log.epoch.EpochEnd;
+import dev.tidemark.replica.losttail.SeenLeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.Errors;

@@ -1,13 +1,20 @@
 package dev.tidemark.replica;
 
 import dev.tidemark.env.Probe;
-import dev.tidemark.log.AppendOrigin;
-import dev.tidemark.log.AppendRejectedException;
-import dev.tidemark.log.AppendResult;
 import dev.tidemark.log.ClientBatch;
-import dev.tidemark.log.EpochEnd;
-import dev.tidemark.log.LogOffsetOutOfRangeException;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.common.AppendRejectedException;
+import dev.tidemark.log.common.AppendResult;
+import dev.tidemark.log.common.LogOffsetOutOfRangeException;
+import dev.tidemark.log.epoch.EpochEnd;
+import dev.tidemark.replica.isr.CommittedPartition;
+import dev.tidemark.replica.isr.FollowerFetch;
+import dev.tidemark.replica.isr.FollowerProof;
+import dev.tidemark.replica.isr.ReplicaProgress;
+import dev.tidemark.replica.losttail.ElectionLoss;
+import dev.tidemark.replica.losttail.SeenLeader;
+import dev.tidemark.replica.stats.LeaderStatus;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

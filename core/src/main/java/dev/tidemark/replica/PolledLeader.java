@@ -1,6 +1,6 @@
 package dev.tidemark.replica;
 
-import dev.tidemark.log.EpochEnd;
+import dev.tidemark.log.epoch.EpochEnd;
 
 /**
  * The result of {@link FollowerStep#POLL_LOG_START}.

@@ -1,10 +1,10 @@
 package dev.tidemark.replica;
 
-import dev.tidemark.log.AppendOrigin;
-import dev.tidemark.log.AppendRejectedException;
-import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
-import dev.tidemark.log.ProducerEntry;
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.common.AppendRejectedException;
+import dev.tidemark.log.common.LogId;
+import dev.tidemark.log.producer.ProducerEntry;
 import dev.tidemark.protocol.batch.EpochMarker;
 import dev.tidemark.protocol.batch.TransactionMarker;
 import java.io.IOException;

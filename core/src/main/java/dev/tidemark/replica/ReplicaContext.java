@@ -3,6 +3,10 @@ package dev.tidemark.replica;
 import dev.tidemark.env.Background;
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Timers;
+import dev.tidemark.replica.isr.BrokerRegistry;
+import dev.tidemark.replica.isr.FollowerContacts;
+import dev.tidemark.replica.isr.IsrProposals;
+import dev.tidemark.replica.isr.LagRule;
 
 /**
  * The identity, ports and config that the replicas of a shard share.

@@ -1,12 +1,12 @@
 package dev.tidemark.replica;
 
-import dev.tidemark.log.EpochEnd;
-import dev.tidemark.log.LogRead;
+import dev.tidemark.log.common.LogRead;
+import dev.tidemark.log.epoch.EpochEnd;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader's response to a {@link FollowerFetch}. All offsets are taken at the same moment. The
+ * A leader's response to a {@code FollowerFetch}. All offsets are taken at the same moment. The
  * receiver must release the slice of {@code read}.
  *
  * @param highWatermark the leader's high watermark; with an error, this and the log start and end

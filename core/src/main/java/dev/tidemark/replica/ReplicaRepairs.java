@@ -1,6 +1,7 @@
 package dev.tidemark.replica;
 
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
+import dev.tidemark.replica.isr.FollowerProof;
 import java.util.function.BooleanSupplier;
 
 /**

@@ -1,7 +1,7 @@
 package dev.tidemark.replica;
 
-import dev.tidemark.log.LogOffsetOutOfRangeException;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.LogOffsetOutOfRangeException;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

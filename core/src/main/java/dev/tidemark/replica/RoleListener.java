@@ -1,6 +1,7 @@
 package dev.tidemark.replica;
 
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
+import dev.tidemark.replica.losttail.ElectionLoss;
 
 /**
  * Receives notice of which leader a replica follows, so that a fetcher can be assigned. Called on

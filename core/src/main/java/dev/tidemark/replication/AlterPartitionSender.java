@@ -1,14 +1,14 @@
 package dev.tidemark.replication;
 
 import dev.tidemark.env.Timers;
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.membership.ControllerChannel;
 import dev.tidemark.protocol.PeerConnection;
-import dev.tidemark.replica.BrokerRegistry;
-import dev.tidemark.replica.CommittedIsr;
-import dev.tidemark.replica.IsrMember;
-import dev.tidemark.replica.IsrProposal;
-import dev.tidemark.replica.IsrProposals;
+import dev.tidemark.replica.isr.BrokerRegistry;
+import dev.tidemark.replica.isr.CommittedIsr;
+import dev.tidemark.replica.isr.IsrMember;
+import dev.tidemark.replica.isr.IsrProposal;
+import dev.tidemark.replica.isr.IsrProposals;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;

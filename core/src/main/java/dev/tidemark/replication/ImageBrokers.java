@@ -1,7 +1,7 @@
 package dev.tidemark.replication;
 
 import dev.tidemark.metadata.MetadataView;
-import dev.tidemark.replica.BrokerRegistry;
+import dev.tidemark.replica.isr.BrokerRegistry;
 import java.util.function.LongSupplier;
 import org.apache.kafka.metadata.BrokerRegistration;
 

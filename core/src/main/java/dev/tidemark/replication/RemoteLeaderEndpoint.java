@@ -4,7 +4,7 @@ import dev.tidemark.config.ReplicationConfig;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Timers;
 import dev.tidemark.freshness.LeaderChannel;
-import dev.tidemark.log.EpochEnd;
+import dev.tidemark.log.epoch.EpochEnd;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.protocol.PeerConnection;
 import dev.tidemark.protocol.field.PrivateField;

@@ -1,12 +1,12 @@
 package dev.tidemark.replication;
 
 import dev.tidemark.env.Timers;
-import dev.tidemark.log.LogId;
-import dev.tidemark.replica.ElectionLoss;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.replica.RoleListener;
 import dev.tidemark.replica.fetch.ReplicaFetcher;
+import dev.tidemark.replica.losttail.ElectionLoss;
 import dev.tidemark.shard.ShardPlacement;
 import dev.tidemark.shard.ShardPlacement.Share;
 import java.util.ArrayList;

@@ -4,10 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
-import dev.tidemark.log.LogOffsetOutOfRangeException;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.Prefetch;
 import dev.tidemark.log.VerifiedReads;
+import dev.tidemark.log.common.LogOffsetOutOfRangeException;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package dev.tidemark.share;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
 import dev.tidemark.group.ShardTime;
-import dev.tidemark.log.LogOffsetOutOfRangeException;
+import dev.tidemark.log.common.LogOffsetOutOfRangeException;
 import dev.tidemark.replica.HighWatermarkListener;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;

@@ -1,7 +1,7 @@
 package dev.tidemark.share;
 
 import dev.tidemark.env.Probe;
-import dev.tidemark.log.EpochHistory;
+import dev.tidemark.log.epoch.EpochHistory;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.shard.ShardCalls;
 import java.util.function.Consumer;

@@ -1,11 +1,11 @@
 package dev.tidemark.share;
 
 import dev.tidemark.env.Probe;
-import dev.tidemark.log.LogOffsetOutOfRangeException;
-import dev.tidemark.log.LogRead;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.Prefetch;
 import dev.tidemark.log.VerifiedReads;
+import dev.tidemark.log.common.LogOffsetOutOfRangeException;
+import dev.tidemark.log.common.LogRead;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.share.GroupBudget.Holder;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.tidemark.share;
 
-import dev.tidemark.log.EpochHistory;
+import dev.tidemark.log.epoch.EpochHistory;
 import dev.tidemark.protocol.field.PrivateField;
 import java.util.ArrayList;
 import java.util.HashMap;

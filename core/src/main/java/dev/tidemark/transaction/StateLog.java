@@ -1,13 +1,13 @@
 package dev.tidemark.transaction;
 
 import dev.tidemark.env.Shard;
-import dev.tidemark.log.AppendOrigin;
-import dev.tidemark.log.AppendRejectedException;
-import dev.tidemark.log.LogOffsetOutOfRangeException;
-import dev.tidemark.log.LogRead;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.Prefetch;
 import dev.tidemark.log.VerifiedReads;
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.common.AppendRejectedException;
+import dev.tidemark.log.common.LogOffsetOutOfRangeException;
+import dev.tidemark.log.common.LogRead;
 import dev.tidemark.replica.HighWatermarkListener;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;

@@ -14,6 +14,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import dev.tidemark.partition.request.PartitionRouter;
 import java.util.Arrays;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Enforces the package dependencies in the table of docs/architecture.md. */
@@ -22,6 +23,7 @@ class ModuleTableTest {
   private static final String ROOT = "dev.tidemark.";
   private static final String COMMON =
       "env shard log.manifest protocol protocol.batch protocol.field protocol.request";
+  private static final Set<String> WITH_SUBPACKAGES = Set.of("log", "replica", "controller");
   private static final String BASE = "log replica replica.fetch quorum metadata";
 
   /** What each package may use besides {@link #COMMON}. Only {@code node} may use everything. */
@@ -58,14 +60,14 @@ class ModuleTableTest {
       partition.hosting: BASE logdir membership replication partition partition.move
       partition.request: BASE logdir replication freshness partition
       maintenance:    BASE config logdir replication partition partition.move partition.hosting
-      scrub:          BASE config logdir metrics network partition partition.hosting
-      compare:        BASE config membership metrics network partition
-      monitor:        BASE compare controller group link metrics network partition scrub
+      repair.scrub:          BASE config logdir metrics network partition partition.hosting
+      repair.compare:        BASE config membership metrics network partition
+      monitor:        BASE repair.compare controller group link metrics network partition repair.scrub
       records:        metadata freshness partition.request
       topic:          metadata controller config
       share:          log replica metadata metrics freshness partition partition.request peer group records topic
       api:            acl metadata controller config network logdir membership partition partition.request topic
-      api.access:     acl api compare network scrub
+      api.access:     acl api repair.compare network repair.scrub
       api.produce:    log metadata api network partition.request transaction
       api.fetch:      acl metadata api network partition.request
       api.share:      acl metadata api network share
@@ -169,7 +171,15 @@ class ModuleTableTest {
     return TABLE
         .lines()
         .map(line -> line.replace("BASE", BASE) + " " + COMMON)
-        .map(line -> Arrays.stream(line.split("[: ]+")).map(ROOT::concat).toArray(String[]::new));
+        .map(
+            line ->
+                Arrays.stream(line.split("[: ]+"))
+                    .map(ModuleTableTest::pattern)
+                    .toArray(String[]::new));
+  }
+
+  private static String pattern(String name) {
+    return ROOT + name + (WITH_SUBPACKAGES.contains(name) ? ".." : "");
   }
 
   private static String[] of(String... names) {

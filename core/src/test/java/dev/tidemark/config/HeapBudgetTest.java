@@ -3,7 +3,7 @@ package dev.tidemark.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.log.Batches;
-import dev.tidemark.log.ProducerState;
+import dev.tidemark.log.producer.ProducerState;
 import dev.tidemark.node.SimBroker;
 import dev.tidemark.node.SimClient;
 import dev.tidemark.virtual.VirtualClock;

@@ -2,7 +2,7 @@ package dev.tidemark.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.log.CleanerBounds;
+import dev.tidemark.log.cleaner.CleanerBounds;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

@@ -2,6 +2,9 @@ package dev.tidemark.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.controller.election.MetadataDraft;
+import dev.tidemark.controller.liveness.BrokerProbe;
+import dev.tidemark.controller.liveness.FencingProbes;
 import dev.tidemark.env.Probe;
 import dev.tidemark.metadata.BrokerControlConfig;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package dev.tidemark.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.controller.broker.BrokerIncarnation;
 import dev.tidemark.metadata.MetadataBootstrap;
 import java.util.List;
 import java.util.Objects;

@@ -1,6 +1,12 @@
 package dev.tidemark.controller;
 
-import dev.tidemark.log.EpochStart;
+import dev.tidemark.controller.broker.BrokerIncarnation;
+import dev.tidemark.controller.broker.RegistrationDecision;
+import dev.tidemark.controller.config.ControllerConfig;
+import dev.tidemark.controller.election.MetadataDraft;
+import dev.tidemark.controller.election.ReplicaReportsField;
+import dev.tidemark.controller.liveness.BrokerProbe;
+import dev.tidemark.log.epoch.EpochStart;
 import dev.tidemark.metadata.BrokerControlConfig;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;

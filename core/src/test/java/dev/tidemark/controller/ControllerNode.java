@@ -1,5 +1,7 @@
 package dev.tidemark.controller;
 
+import dev.tidemark.controller.config.ControllerConfig;
+import dev.tidemark.controller.liveness.BrokerProbe;
 import dev.tidemark.metadata.BrokerControlConfig;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.quorum.QuorumListener;

@@ -2,6 +2,9 @@ package dev.tidemark.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.controller.decision.MetadataReplay;
+import dev.tidemark.controller.election.PartitionKey;
+import dev.tidemark.controller.liveness.BrokerProbe;
 import dev.tidemark.quorum.MetadataBatch;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -3,6 +3,8 @@ package dev.tidemark.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.tidemark.controller.config.ControllerConfig;
+import dev.tidemark.controller.liveness.BrokerProbe;
 import dev.tidemark.metadata.MetadataBootstrap;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.protocol.AdminRequests;

@@ -2,6 +2,9 @@ package dev.tidemark.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.controller.broker.BrokerIncarnation;
+import dev.tidemark.controller.config.ControllerConfig;
+import dev.tidemark.controller.liveness.BrokerProbe;
 import dev.tidemark.env.Reply;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.TopicConfigs;

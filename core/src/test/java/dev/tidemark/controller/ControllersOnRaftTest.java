@@ -2,6 +2,8 @@ package dev.tidemark.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.controller.broker.BrokerIncarnation;
+import dev.tidemark.controller.broker.RegistrationDecision;
 import dev.tidemark.env.Reply;
 import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.quorum.QuorumAddress;

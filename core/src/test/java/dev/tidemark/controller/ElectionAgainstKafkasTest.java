@@ -2,6 +2,8 @@ package dev.tidemark.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.controller.election.PartitionChange;
+import dev.tidemark.controller.election.PartitionKey;
 import dev.tidemark.metadata.ReplicaReport;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -2,7 +2,7 @@ package dev.tidemark.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.log.EpochStart;
+import dev.tidemark.log.epoch.EpochStart;
 import dev.tidemark.protocol.field.ElectionTargetField;
 import dev.tidemark.protocol.field.SyncedTopicsField;
 import java.util.List;

@@ -3,6 +3,8 @@ package dev.tidemark.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.tidemark.controller.liveness.RecentRemovals;
+import dev.tidemark.controller.loop.DecisionLoop;
 import dev.tidemark.quorum.Leadership;
 import dev.tidemark.quorum.MetadataBatch;
 import dev.tidemark.quorum.MetadataLog;

@@ -1,5 +1,6 @@
 package dev.tidemark.controller;
 
+import dev.tidemark.controller.election.PartitionPolicy;
 import dev.tidemark.metadata.EffectiveConfigs;
 import dev.tidemark.metadata.MetadataListener;
 import java.util.Collections;

@@ -3,6 +3,7 @@ package dev.tidemark.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.controller.liveness.RegisteredSession;
 import dev.tidemark.metadata.BrokerControlConfig;
 import dev.tidemark.protocol.field.SessionTimeoutField;
 import java.util.Map;

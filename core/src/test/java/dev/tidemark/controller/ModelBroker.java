@@ -1,5 +1,7 @@
 package dev.tidemark.controller;
 
+import dev.tidemark.controller.election.PartitionKey;
+import dev.tidemark.controller.election.ReplicaReportsField;
 import dev.tidemark.env.Reply;
 import dev.tidemark.metadata.ReplicaReport;
 import java.util.List;

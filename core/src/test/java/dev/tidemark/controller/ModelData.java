@@ -1,5 +1,7 @@
 package dev.tidemark.controller;
 
+import dev.tidemark.controller.election.PartitionKey;
+import dev.tidemark.controller.election.PartitionPolicy;
 import dev.tidemark.metadata.EffectiveConfigs;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.ReplicaReport;

@@ -1,6 +1,6 @@
 package dev.tidemark.controller;
 
-import dev.tidemark.log.EpochStart;
+import dev.tidemark.log.epoch.EpochStart;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

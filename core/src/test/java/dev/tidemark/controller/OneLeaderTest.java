@@ -3,6 +3,7 @@ package dev.tidemark.controller;
 import static dev.tidemark.controller.ControlledCluster.SESSION_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.controller.election.MetadataDraft;
 import dev.tidemark.protocol.AdminRequests;
 import java.util.Collections;
 import java.util.List;

@@ -2,6 +2,7 @@ package dev.tidemark.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.controller.topic.OngoingReassignments;
 import dev.tidemark.protocol.AdminRequests;
 import java.util.Arrays;
 import java.util.List;

@@ -2,6 +2,8 @@ package dev.tidemark.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.controller.election.LateReports;
+import dev.tidemark.controller.election.ReplicaReportsField;
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.ReplicaReport;
 import dev.tidemark.protocol.AdminRequests;

@@ -2,6 +2,7 @@ package dev.tidemark.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.controller.liveness.RecentRemovals;
 import dev.tidemark.virtual.FakeShard;
 import org.junit.jupiter.api.Test;
 

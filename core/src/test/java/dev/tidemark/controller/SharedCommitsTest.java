@@ -2,6 +2,8 @@ package dev.tidemark.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.controller.loop.AdminQueue;
+import dev.tidemark.controller.loop.DecisionLoop;
 import dev.tidemark.protocol.AdminErrors;
 import dev.tidemark.protocol.AdminRequests;
 import java.util.Map;

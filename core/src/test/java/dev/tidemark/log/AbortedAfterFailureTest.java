@@ -3,6 +3,11 @@ package dev.tidemark.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.tidemark.log.cleaner.Cleaner;
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.common.LogOffsetOutOfRangeException;
+import dev.tidemark.log.common.LogRead;
+import dev.tidemark.log.file.FileNames;
 import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.virtual.DiskFaults.PowerLossError;
 import java.io.IOException;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.tidemark.log.common.SegmentRollingException;
 import dev.tidemark.virtual.DiskFaults;
 import dev.tidemark.virtual.FakeShard;
 import java.util.List;

@@ -3,6 +3,10 @@ package dev.tidemark.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.tidemark.log.cleaner.Cleaner;
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.common.SegmentRollingException;
+import dev.tidemark.log.file.FileNames;
 import dev.tidemark.virtual.DiskFaults;
 import dev.tidemark.virtual.FakeShard;
 import java.io.IOException;

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
+import dev.tidemark.log.cleaner.BatchReader;
+import dev.tidemark.log.cleaner.CleaningPlan;
+import dev.tidemark.log.common.CorruptLogException;
 import dev.tidemark.protocol.batch.BatchHeader;
 import org.junit.jupiter.api.Test;
 

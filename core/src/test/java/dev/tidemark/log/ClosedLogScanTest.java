@@ -2,6 +2,8 @@ package dev.tidemark.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.log.check.Damage;
+import dev.tidemark.log.file.FileNames;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -2,6 +2,9 @@ package dev.tidemark.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.epoch.EpochStart;
+import dev.tidemark.log.file.FileNames;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

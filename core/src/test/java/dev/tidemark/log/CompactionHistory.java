@@ -3,6 +3,12 @@ package dev.tidemark.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.Directory;
+import dev.tidemark.log.cleaner.Cleaner;
+import dev.tidemark.log.cleaner.CleanerBounds;
+import dev.tidemark.log.common.AbortedTxn;
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.log.manifest.CompactionState;
 import dev.tidemark.log.manifest.LogEdit;
 import dev.tidemark.virtual.SeededRandomness;

@@ -5,8 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
+import dev.tidemark.log.cleaner.Cleaner;
+import dev.tidemark.log.cleaner.CleanerBounds;
+import dev.tidemark.log.common.CorruptLogException;
+import dev.tidemark.log.file.FileNames;
 import dev.tidemark.log.manifest.ManifestFile;
 import dev.tidemark.log.manifest.ReplicaManifest;
+import dev.tidemark.log.segment.BatchScanner;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;

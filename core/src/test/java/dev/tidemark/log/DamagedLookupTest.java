@@ -3,6 +3,10 @@ package dev.tidemark.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.tidemark.log.common.CorruptLogException;
+import dev.tidemark.log.common.LogRead;
+import dev.tidemark.log.file.FileNames;
+import dev.tidemark.log.segment.OffsetIndex;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;

@@ -4,6 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
+import dev.tidemark.log.check.Damage;
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.common.TimestampedOffset;
+import dev.tidemark.log.file.FileNames;
+import dev.tidemark.log.segment.Segments;
+import dev.tidemark.log.segment.TimeIndex;
 import dev.tidemark.replica.HeldBackground;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -3,6 +3,9 @@ package dev.tidemark.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.common.CorruptLogException;
+import dev.tidemark.log.file.FileNames;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.BeforeEach;

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
+import dev.tidemark.log.cleaner.Cleaner;
+import dev.tidemark.log.common.AbortedTxn;
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.segment.TxnIndexChecksum;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;

@@ -3,6 +3,7 @@ package dev.tidemark.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.tidemark.log.epoch.EpochEnd;
 import dev.tidemark.virtual.FakeShard;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.log.DigestQuery.Kind;
 import dev.tidemark.log.RangeDigest.Status;
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.file.FileNames;
+import dev.tidemark.log.segment.TxnIndexSums;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashSet;

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.tidemark.log.file.PartitionFiles;
 import dev.tidemark.virtual.DiskFaults.Change;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;

@@ -2,6 +2,7 @@ package dev.tidemark.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.log.common.AppendOrigin;
 import dev.tidemark.protocol.batch.EpochMarker;
 import dev.tidemark.protocol.batch.StoredRecords;
 import java.io.IOException;

@@ -4,6 +4,9 @@ import static dev.tidemark.log.JournalFixture.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.Directory;
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.common.LogId;
+import dev.tidemark.log.journal.JournalReplay;
 import dev.tidemark.virtual.DiskFaults;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;

@@ -3,6 +3,7 @@ package dev.tidemark.log;
 import static dev.tidemark.log.JournalFixture.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.log.common.AppendRejectedException;
 import dev.tidemark.log.manifest.ReplicaManifest;
 import dev.tidemark.virtual.DiskFaults;
 import java.io.IOException;

@@ -8,6 +8,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.log.file.FileNames;
+import dev.tidemark.log.file.ForwardingDirectory;
+import dev.tidemark.log.journal.JournalReplay;
 import dev.tidemark.log.manifest.ManifestFile;
 import dev.tidemark.log.manifest.ReplicaManifest;
 import dev.tidemark.logdir.LogDirectory;
@@ -223,7 +228,7 @@ class JournalDoubleFaultTest {
     Directory withBadSector =
         new ForwardingDirectory(node.data()) {
           @Override
-          Directory ready() {
+          protected Directory ready() {
             return dir;
           }
 

@@ -8,6 +8,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.log.file.FileNames;
+import dev.tidemark.log.journal.JournalFormat;
+import dev.tidemark.log.journal.JournalReplay;
+import dev.tidemark.log.journal.MarkFiles;
 import dev.tidemark.log.manifest.ReplicaManifest;
 import dev.tidemark.logdir.LogDirIdentity;
 import dev.tidemark.virtual.DiskFaults;

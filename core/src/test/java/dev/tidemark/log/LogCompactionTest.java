@@ -4,6 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.tidemark.log.cleaner.Cleaner;
+import dev.tidemark.log.cleaner.CleanerBounds;
+import dev.tidemark.log.common.AbortedTxn;
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.common.CorruptLogException;
+import dev.tidemark.log.producer.ProducerSnapshots;
+import dev.tidemark.log.segment.Segment;
 import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.protocol.batch.EpochMarker;
 import java.io.IOException;

@@ -2,6 +2,10 @@ package dev.tidemark.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.log.epoch.EpochEnd;
+import dev.tidemark.log.epoch.EpochStart;
+import dev.tidemark.log.epoch.LeaderEpochs;
+import dev.tidemark.log.file.FileNames;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 

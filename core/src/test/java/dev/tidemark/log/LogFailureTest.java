@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.tidemark.log.common.AppendRejectedException;
 import dev.tidemark.virtual.DiskFaults.Change;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -3,6 +3,11 @@ package dev.tidemark.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.tidemark.log.common.AbortedTxn;
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.common.AppendRejectedException;
+import dev.tidemark.log.common.AppendResult;
+import dev.tidemark.log.producer.ProducerEntry;
 import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.virtual.DiskFaults.Change;
 import java.io.IOException;

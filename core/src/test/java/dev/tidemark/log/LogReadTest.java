@@ -3,6 +3,10 @@ package dev.tidemark.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.common.LogOffsetOutOfRangeException;
+import dev.tidemark.log.common.LogRead;
+import dev.tidemark.log.common.TimestampedOffset;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;

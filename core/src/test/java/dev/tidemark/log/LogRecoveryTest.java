@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.Directory;
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.common.CorruptLogException;
+import dev.tidemark.log.common.LogId;
+import dev.tidemark.log.epoch.EpochEnd;
+import dev.tidemark.log.file.FileNames;
 import java.io.IOException;
 import java.util.List;
 import org.apache.kafka.common.Uuid;

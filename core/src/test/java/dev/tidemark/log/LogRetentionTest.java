@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.FileSlice;
+import dev.tidemark.log.common.LogOffsetOutOfRangeException;
+import dev.tidemark.log.file.FileNames;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

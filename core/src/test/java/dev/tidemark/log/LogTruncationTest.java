@@ -5,6 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.tidemark.log.common.AbortedTxn;
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.common.AppendRejectedException;
+import dev.tidemark.log.common.AppendResult;
+import dev.tidemark.log.common.LogRead;
+import dev.tidemark.log.epoch.EpochStart;
+import dev.tidemark.log.file.FileNames;
 import dev.tidemark.log.manifest.LogEdit;
 import dev.tidemark.log.manifest.ManifestFile;
 import java.io.IOException;

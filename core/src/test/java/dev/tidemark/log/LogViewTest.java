@@ -3,6 +3,9 @@ package dev.tidemark.log;
 import static org.apache.kafka.common.requests.ListOffsetsRequest.MAX_TIMESTAMP;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.log.file.FileNames;
 import dev.tidemark.virtual.FakeShard;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -2,6 +2,8 @@ package dev.tidemark.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.log.file.FileNames;
+import dev.tidemark.log.file.NewLogDirectory;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -3,6 +3,12 @@ package dev.tidemark.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.Clock;
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.common.AppendResult;
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.log.common.LogId;
+import dev.tidemark.log.common.LogRead;
+import dev.tidemark.log.epoch.EpochStart;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

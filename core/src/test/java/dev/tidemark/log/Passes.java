@@ -2,6 +2,9 @@ package dev.tidemark.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.log.cleaner.Cleaner;
+import dev.tidemark.log.cleaner.CleanerBounds;
+import dev.tidemark.log.cleaner.DirtySection;
 import java.io.IOException;
 
 /** Runs the cleaner on a log, as a broker does for a leader without followers. */

@@ -5,6 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.Background;
 import dev.tidemark.env.Reply;
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.log.common.LogId;
+import dev.tidemark.log.common.LogOffsetOutOfRangeException;
+import dev.tidemark.log.common.LogRead;
 import dev.tidemark.virtual.FakeShard;
 import dev.tidemark.virtual.VirtualDisk;
 import java.io.IOException;

@@ -2,6 +2,9 @@ package dev.tidemark.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.common.AppendResult;
+import dev.tidemark.log.producer.ProducerEntry;
 import dev.tidemark.virtual.FakeShard;
 import java.util.List;
 import org.junit.jupiter.api.Test;

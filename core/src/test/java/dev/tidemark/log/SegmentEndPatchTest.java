@@ -2,6 +2,10 @@ package dev.tidemark.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.log.check.Damage;
+import dev.tidemark.log.check.RangeScan;
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.replica.HeldBackground;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;

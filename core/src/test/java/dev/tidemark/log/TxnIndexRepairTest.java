@@ -4,6 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.tidemark.log.common.AbortedTxn;
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.common.CorruptLogException;
+import dev.tidemark.log.file.FileNames;
+import dev.tidemark.log.producer.ProducerSnapshots;
+import dev.tidemark.log.segment.TxnIndexChecksum;
 import dev.tidemark.replica.HeldBackground;
 import dev.tidemark.virtual.DiskFaults.PowerLossError;
 import java.io.IOException;

@@ -3,8 +3,8 @@ package dev.tidemark.logdir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.Directory;
-import dev.tidemark.log.LogId;
 import dev.tidemark.log.TailCopy;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.virtual.VirtualDisk;
 import java.io.IOException;
 import org.apache.kafka.common.Uuid;

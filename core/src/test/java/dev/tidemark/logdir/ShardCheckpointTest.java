@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.Directory;
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.shard.ShardPlacement;
 import dev.tidemark.shard.ShardPlacement.Share;
 import dev.tidemark.virtual.FakeShard;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.config.LifecycleConfig;
-import dev.tidemark.controller.BrokerIncarnation;
-import dev.tidemark.controller.BrokerProbe;
 import dev.tidemark.controller.Controller;
 import dev.tidemark.controller.ControllerCalls;
-import dev.tidemark.controller.ControllerConfig;
 import dev.tidemark.controller.FakeMetadataLog;
+import dev.tidemark.controller.broker.BrokerIncarnation;
+import dev.tidemark.controller.config.ControllerConfig;
+import dev.tidemark.controller.liveness.BrokerProbe;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Reply;
 import dev.tidemark.metadata.BrokerControlConfig;

@@ -3,12 +3,12 @@ package dev.tidemark.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.config.LifecycleConfig;
-import dev.tidemark.controller.BrokerIncarnation;
-import dev.tidemark.controller.BrokerProbe;
 import dev.tidemark.controller.Controller;
 import dev.tidemark.controller.ControllerCalls;
-import dev.tidemark.controller.ControllerConfig;
 import dev.tidemark.controller.FakeMetadataLog;
+import dev.tidemark.controller.broker.BrokerIncarnation;
+import dev.tidemark.controller.config.ControllerConfig;
+import dev.tidemark.controller.liveness.BrokerProbe;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.metadata.BrokerControlConfig;
 import dev.tidemark.metadata.MetadataView;

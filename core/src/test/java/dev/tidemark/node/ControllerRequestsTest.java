@@ -2,11 +2,11 @@ package dev.tidemark.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.controller.BrokerProbe;
 import dev.tidemark.controller.Controller;
 import dev.tidemark.controller.ControllerCalls;
-import dev.tidemark.controller.ControllerConfig;
 import dev.tidemark.controller.FakeMetadataLog;
+import dev.tidemark.controller.config.ControllerConfig;
+import dev.tidemark.controller.liveness.BrokerProbe;
 import dev.tidemark.env.OutboundFrame;
 import dev.tidemark.metadata.BrokerControlConfig;
 import dev.tidemark.metadata.MetadataView;

@@ -2,13 +2,13 @@ package dev.tidemark.node;
 
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.HeapBudget;
-import dev.tidemark.controller.BrokerIncarnation;
+import dev.tidemark.controller.broker.BrokerIncarnation;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Reply;
 import dev.tidemark.freshness.ContractRead;
 import dev.tidemark.freshness.RecordResult;
-import dev.tidemark.log.AppendOrigin;
-import dev.tidemark.log.AppendRejectedException;
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.common.AppendRejectedException;
 import dev.tidemark.logdir.InitialVoters;
 import dev.tidemark.logdir.LogDirectories;
 import dev.tidemark.replica.PartitionLeader;

@@ -3,8 +3,8 @@ package dev.tidemark.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import dev.tidemark.log.LogConfig;
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.logdir.AssignedLog;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.metadata.MetadataView;

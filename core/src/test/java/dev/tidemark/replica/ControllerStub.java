@@ -1,5 +1,10 @@
 package dev.tidemark.replica;
 
+import dev.tidemark.replica.isr.CommittedIsr;
+import dev.tidemark.replica.isr.CommittedPartition;
+import dev.tidemark.replica.isr.IsrMember;
+import dev.tidemark.replica.isr.IsrProposal;
+import dev.tidemark.replica.isr.IsrProposals;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

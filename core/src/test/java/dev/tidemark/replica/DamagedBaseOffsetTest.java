@@ -3,8 +3,8 @@ package dev.tidemark.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.tidemark.log.CorruptLogException;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.CorruptLogException;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;

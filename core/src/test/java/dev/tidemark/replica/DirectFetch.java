@@ -1,5 +1,6 @@
 package dev.tidemark.replica;
 
+import dev.tidemark.replica.isr.FollowerFetch;
 import java.io.IOException;
 
 /** A follower's fetch without a session or a wait. */

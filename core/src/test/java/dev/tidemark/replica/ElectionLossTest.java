@@ -2,8 +2,11 @@ package dev.tidemark.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.log.EpochEnd;
-import dev.tidemark.replica.LostTailEntry.State;
+import dev.tidemark.log.epoch.EpochEnd;
+import dev.tidemark.replica.losttail.ElectionLoss;
+import dev.tidemark.replica.losttail.LostTailEntry;
+import dev.tidemark.replica.losttail.LostTailEntry.State;
+import dev.tidemark.replica.losttail.SeenLeader;
 import dev.tidemark.virtual.VirtualClock;
 import org.junit.jupiter.api.Test;
 

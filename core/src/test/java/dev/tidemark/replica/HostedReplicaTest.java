@@ -2,10 +2,11 @@ package dev.tidemark.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.log.AppendOrigin;
-import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.replica.isr.CommittedPartition;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;
 import dev.tidemark.virtual.VirtualTimers;

@@ -2,7 +2,17 @@ package dev.tidemark.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
+import dev.tidemark.replica.isr.BrokerRegistry;
+import dev.tidemark.replica.isr.CommittedIsr;
+import dev.tidemark.replica.isr.CommittedPartition;
+import dev.tidemark.replica.isr.FollowerContacts;
+import dev.tidemark.replica.isr.FollowerFetch;
+import dev.tidemark.replica.isr.IsrMember;
+import dev.tidemark.replica.isr.IsrProposal;
+import dev.tidemark.replica.isr.IsrProposals;
+import dev.tidemark.replica.isr.LagRule;
+import dev.tidemark.replica.isr.ReplicaProgress;
 import dev.tidemark.shard.ShardPlacement.Share;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualTimers;

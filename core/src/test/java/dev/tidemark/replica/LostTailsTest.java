@@ -4,13 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.FileSlice;
-import dev.tidemark.log.AppendOrigin;
 import dev.tidemark.log.Batches;
-import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PartitionLog;
-import dev.tidemark.log.RemovedTail;
 import dev.tidemark.log.TailCopy;
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.log.common.RemovedTail;
+import dev.tidemark.replica.losttail.LostTail;
+import dev.tidemark.replica.losttail.LostTails;
 import dev.tidemark.virtual.DiskFaults.PowerLossError;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;

@@ -4,11 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.log.Batches;
-import dev.tidemark.log.EpochEnd;
-import dev.tidemark.log.EpochStart;
-import dev.tidemark.log.LogConfig;
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.log.epoch.EpochEnd;
+import dev.tidemark.log.epoch.EpochStart;
 import dev.tidemark.log.manifest.CompactionMark;
 import dev.tidemark.log.manifest.LogEdit;
+import dev.tidemark.replica.isr.CommittedPartition;
 import dev.tidemark.virtual.DiskFaults;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,13 +1,15 @@
 package dev.tidemark.replica;
 
-import dev.tidemark.log.AppendRejectedException;
-import dev.tidemark.log.AppendResult;
 import dev.tidemark.log.Batches;
 import dev.tidemark.log.ClientBatch;
-import dev.tidemark.log.LogConfig;
-import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.AppendRejectedException;
+import dev.tidemark.log.common.AppendResult;
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.protocol.batch.DecompressionBudget;
+import dev.tidemark.replica.isr.FollowerFetch;
+import dev.tidemark.replica.isr.LagRule;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualTimers;
 import java.io.IOException;

@@ -2,8 +2,10 @@ package dev.tidemark.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.replica.isr.LagRule;
+import dev.tidemark.replica.losttail.LostTail;
 import dev.tidemark.virtual.SeededRandomness;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,9 +1,15 @@
 package dev.tidemark.replica;
 
 import dev.tidemark.env.Directory;
-import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.replica.isr.BrokerRegistry;
+import dev.tidemark.replica.isr.FollowerContacts;
+import dev.tidemark.replica.isr.IsrProposals;
+import dev.tidemark.replica.isr.LagRule;
+import dev.tidemark.replica.losttail.LostTail;
+import dev.tidemark.replica.losttail.LostTails;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;
 import dev.tidemark.virtual.VirtualTimers;

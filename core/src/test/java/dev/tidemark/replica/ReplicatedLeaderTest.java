@@ -3,11 +3,13 @@ package dev.tidemark.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.tidemark.log.AbortedTxn;
-import dev.tidemark.log.AppendOrigin;
-import dev.tidemark.log.AppendRejectedException;
 import dev.tidemark.log.Batches;
-import dev.tidemark.log.LogConfig;
+import dev.tidemark.log.common.AbortedTxn;
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.common.AppendRejectedException;
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.replica.isr.FollowerFetch;
+import dev.tidemark.replica.isr.LagRule;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;

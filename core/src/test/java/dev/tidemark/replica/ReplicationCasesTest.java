@@ -2,10 +2,12 @@ package dev.tidemark.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.log.EpochEnd;
-import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.PartitionLog;
-import dev.tidemark.log.RemovedTail;
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.log.common.RemovedTail;
+import dev.tidemark.log.epoch.EpochEnd;
+import dev.tidemark.replica.losttail.ElectionLoss;
+import dev.tidemark.replica.losttail.LostTailEntry;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;

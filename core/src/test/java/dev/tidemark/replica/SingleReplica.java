@@ -4,6 +4,10 @@ import dev.tidemark.env.Background;
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Timers;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.replica.isr.BrokerRegistry;
+import dev.tidemark.replica.isr.CommittedPartition;
+import dev.tidemark.replica.isr.FollowerContacts;
+import dev.tidemark.replica.isr.LagRule;
 import java.util.List;
 
 /** The context of a replica under test that has no followers and no controller. */

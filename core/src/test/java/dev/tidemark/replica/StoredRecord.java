@@ -1,8 +1,8 @@
 package dev.tidemark.replica;
 
 import dev.tidemark.env.FileSlice;
-import dev.tidemark.log.LogRead;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.LogRead;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -3,14 +3,14 @@ package dev.tidemark.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.Directory;
-import dev.tidemark.log.AppendOrigin;
-import dev.tidemark.log.AppendResult;
 import dev.tidemark.log.Batches;
-import dev.tidemark.log.LogConfig;
-import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.LogSummary;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.common.AppendResult;
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.virtual.DiskFaults.Change;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;

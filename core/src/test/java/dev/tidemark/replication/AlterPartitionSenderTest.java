@@ -3,12 +3,12 @@ package dev.tidemark.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.Timers;
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.membership.ControllerChannel;
 import dev.tidemark.protocol.PeerConnection;
-import dev.tidemark.replica.BrokerRegistry;
-import dev.tidemark.replica.IsrMember;
-import dev.tidemark.replica.IsrProposal;
+import dev.tidemark.replica.isr.BrokerRegistry;
+import dev.tidemark.replica.isr.IsrMember;
+import dev.tidemark.replica.isr.IsrProposal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

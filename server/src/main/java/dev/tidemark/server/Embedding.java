@@ -3,7 +3,7 @@ package dev.tidemark.server;
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Shard;
-import dev.tidemark.log.JournalReplay;
+import dev.tidemark.log.journal.JournalReplay;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;

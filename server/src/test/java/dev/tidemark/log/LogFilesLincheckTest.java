@@ -7,6 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.tidemark.env.Directory;
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.log.common.LogId;
+import dev.tidemark.log.file.DeferredRenames;
+import dev.tidemark.log.file.FileNames;
+import dev.tidemark.log.file.NewLogDirectory;
 import dev.tidemark.log.manifest.LogEdit;
 import dev.tidemark.log.manifest.LogEditor;
 import dev.tidemark.log.manifest.ManifestFile;

@@ -7,7 +7,7 @@ import dev.tidemark.config.ConfigDefinition;
 import dev.tidemark.config.HeapBudget;
 import dev.tidemark.config.HostPort;
 import dev.tidemark.config.SupportedConfigs;
-import dev.tidemark.controller.BrokerIncarnation;
+import dev.tidemark.controller.broker.BrokerIncarnation;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Reply;

@@ -1,6 +1,6 @@
 package dev.tidemark.sim;
 
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.sim.check.Availability;
 import dev.tidemark.sim.check.ClusterChecks;

@@ -3,8 +3,8 @@ package dev.tidemark.sim;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.log.LogRead;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.LogRead;
 import dev.tidemark.log.manifest.ManifestFile;
 import dev.tidemark.logdir.LogDirCheckpoint;
 import dev.tidemark.replica.FetchHold;

@@ -3,7 +3,7 @@ package dev.tidemark.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.protocol.field.PrivateName;
-import dev.tidemark.replica.TopicStats;
+import dev.tidemark.replica.stats.TopicStats;
 import dev.tidemark.virtual.ExceptionTrap;
 import dev.tidemark.virtual.PortCall;
 import java.io.IOException;

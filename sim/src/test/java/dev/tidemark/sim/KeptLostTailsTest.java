@@ -6,7 +6,7 @@ import static dev.tidemark.sim.LostTailLifecycleTest.list;
 import static dev.tidemark.sim.LostTailLifecycleTest.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.replica.LostTailEntry;
+import dev.tidemark.replica.losttail.LostTailEntry;
 import java.io.IOException;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;

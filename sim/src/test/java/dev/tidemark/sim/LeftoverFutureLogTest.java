@@ -3,7 +3,7 @@ package dev.tidemark.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.Directory;
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.virtual.SeededRandomness;
 import java.io.IOException;

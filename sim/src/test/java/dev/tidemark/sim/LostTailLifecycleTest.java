@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.protocol.batch.StoredRecords;
 import dev.tidemark.protocol.field.LostTailField;
-import dev.tidemark.replica.LostTailEntry;
-import dev.tidemark.replica.LostTailEntry.State;
+import dev.tidemark.replica.losttail.LostTailEntry;
+import dev.tidemark.replica.losttail.LostTailEntry.State;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

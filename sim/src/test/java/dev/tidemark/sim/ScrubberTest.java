@@ -8,7 +8,7 @@ import dev.tidemark.env.LogFile;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.manifest.CompactionMark;
 import dev.tidemark.log.manifest.LogEdit;
-import dev.tidemark.scrub.DamagedRange;
+import dev.tidemark.repair.scrub.DamagedRange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -2,10 +2,10 @@ package dev.tidemark.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.log.AbortedTxn;
-import dev.tidemark.log.LogOffsetOutOfRangeException;
-import dev.tidemark.log.LogRead;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.AbortedTxn;
+import dev.tidemark.log.common.LogOffsetOutOfRangeException;
+import dev.tidemark.log.common.LogRead;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;

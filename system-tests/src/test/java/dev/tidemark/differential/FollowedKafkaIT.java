@@ -2,7 +2,7 @@ package dev.tidemark.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.server.net.OutsideFollower;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

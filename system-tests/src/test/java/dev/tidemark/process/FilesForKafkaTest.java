@@ -2,11 +2,11 @@ package dev.tidemark.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.log.AppendOrigin;
-import dev.tidemark.log.LogConfig;
-import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.server.SystemClock;
 import dev.tidemark.server.fs.FileDirectory;
 import dev.tidemark.server.node.BrokerProcess;

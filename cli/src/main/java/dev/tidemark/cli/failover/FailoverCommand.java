@@ -10,7 +10,7 @@ import dev.tidemark.cli.common.OutputOptions;
 import dev.tidemark.cli.common.SilentReplicaWarning;
 import dev.tidemark.cli.common.WaitNotice;
 import dev.tidemark.cli.failover.MoveProgress.Outcome;
-import dev.tidemark.replica.LostTailEntry;
+import dev.tidemark.replica.losttail.LostTailEntry;
 import dev.tidemark.server.survey.ClusterCalls;
 import dev.tidemark.server.survey.HiddenTopics;
 import dev.tidemark.server.survey.LostTailCalls;

@@ -3,7 +3,7 @@ package dev.tidemark.cli.failover;
 import dev.tidemark.cli.common.TextTable;
 import dev.tidemark.cli.failover.MoveProgress.Outcome;
 import dev.tidemark.cli.losttail.LostTailListCommand;
-import dev.tidemark.replica.LostTailEntry;
+import dev.tidemark.replica.losttail.LostTailEntry;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

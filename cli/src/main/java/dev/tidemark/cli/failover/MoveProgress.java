@@ -2,7 +2,7 @@ package dev.tidemark.cli.failover;
 
 import dev.tidemark.cli.failover.FailoverPlan.Move;
 import dev.tidemark.monitor.ReplicaStatus;
-import dev.tidemark.replica.LeaderStatus;
+import dev.tidemark.replica.stats.LeaderStatus;
 import dev.tidemark.server.contract.PartitionFacts;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package dev.tidemark.cli.failover;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.tidemark.replica.LostTailEntry;
+import dev.tidemark.replica.losttail.LostTailEntry;
 import dev.tidemark.server.survey.ClusterCalls;
 import dev.tidemark.server.survey.Survey;
 import java.io.IOException;

@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.monitor.ReplicaStatus;
 import dev.tidemark.monitor.ReplicationSnapshot;
-import dev.tidemark.replica.FollowerStatus;
-import dev.tidemark.replica.LeaderStatus;
-import dev.tidemark.replica.Throughput;
+import dev.tidemark.replica.stats.FollowerStatus;
+import dev.tidemark.replica.stats.LeaderStatus;
+import dev.tidemark.replica.stats.Throughput;
 import dev.tidemark.server.survey.Survey;
 import java.io.IOException;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package dev.tidemark.cli.link;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.tidemark.log.EpochEnd;
+import dev.tidemark.log.epoch.EpochEnd;
 import dev.tidemark.server.contract.PartitionFacts;
 import dev.tidemark.server.link.LeaderReports;
 import dev.tidemark.server.link.TopicFacts;

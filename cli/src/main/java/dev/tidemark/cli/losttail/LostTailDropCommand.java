@@ -3,7 +3,7 @@ package dev.tidemark.cli.losttail;
 import dev.tidemark.cli.common.AdminCommand;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.FailureText;
-import dev.tidemark.replica.LostTailEntry;
+import dev.tidemark.replica.losttail.LostTailEntry;
 import dev.tidemark.server.survey.LostTailCalls;
 import dev.tidemark.server.survey.LostTailId;
 import java.io.IOException;

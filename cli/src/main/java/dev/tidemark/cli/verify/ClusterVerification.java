@@ -1,11 +1,11 @@
 package dev.tidemark.cli.verify;
 
 import dev.tidemark.cli.verify.ReplicaComparison.Bounds;
-import dev.tidemark.compare.ReplicaDifference;
-import dev.tidemark.log.RangeCheck;
+import dev.tidemark.log.check.RangeCheck;
 import dev.tidemark.monitor.ReplicaStatus;
-import dev.tidemark.scrub.CheckField;
-import dev.tidemark.scrub.CheckQuery;
+import dev.tidemark.repair.compare.ReplicaDifference;
+import dev.tidemark.repair.scrub.CheckField;
+import dev.tidemark.repair.scrub.CheckQuery;
 import dev.tidemark.server.call.Caller;
 import dev.tidemark.server.diagnosis.Phrases;
 import dev.tidemark.server.survey.ClusterCalls;

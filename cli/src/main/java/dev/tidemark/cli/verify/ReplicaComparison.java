@@ -2,10 +2,10 @@ package dev.tidemark.cli.verify;
 
 import dev.tidemark.cli.verify.PartitionVerdict.Problem;
 import dev.tidemark.cli.verify.PartitionVerdict.Status;
-import dev.tidemark.compare.ReplicaDifference;
-import dev.tidemark.log.Damage;
-import dev.tidemark.log.RangeCheck;
-import dev.tidemark.scrub.CheckQuery;
+import dev.tidemark.log.check.Damage;
+import dev.tidemark.log.check.RangeCheck;
+import dev.tidemark.repair.compare.ReplicaDifference;
+import dev.tidemark.repair.scrub.CheckQuery;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -10,7 +10,7 @@ import dev.tidemark.cli.common.SizeConverter;
 import dev.tidemark.cli.common.TextTable;
 import dev.tidemark.cli.common.WaitNotice;
 import dev.tidemark.cli.verify.PartitionVerdict.Status;
-import dev.tidemark.compare.ReplicaDifference;
+import dev.tidemark.repair.compare.ReplicaDifference;
 import dev.tidemark.server.diagnosis.Phrases;
 import dev.tidemark.server.survey.ClusterCalls;
 import dev.tidemark.server.survey.HiddenTopics;

@@ -3,13 +3,13 @@ package dev.tidemark.cli.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import dev.tidemark.log.EpochStart;
+import dev.tidemark.log.epoch.EpochStart;
 import dev.tidemark.monitor.CommitLatency;
 import dev.tidemark.monitor.LeaderSummary;
 import dev.tidemark.monitor.LeaderlessLog;
 import dev.tidemark.monitor.ReplicaStatus;
 import dev.tidemark.monitor.ReplicationSnapshot;
-import dev.tidemark.replica.Throughput;
+import dev.tidemark.replica.stats.Throughput;
 import dev.tidemark.server.contract.Finding;
 import dev.tidemark.server.contract.Finding.Severity;
 import dev.tidemark.server.contract.PartitionFacts;

@@ -2,7 +2,7 @@ package dev.tidemark.cli.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.log.EpochEnd;
+import dev.tidemark.log.epoch.EpochEnd;
 import java.io.IOException;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;

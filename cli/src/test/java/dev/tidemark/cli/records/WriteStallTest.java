@@ -3,9 +3,9 @@ package dev.tidemark.cli.records;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.monitor.ReplicaStatus;
-import dev.tidemark.replica.FollowerStatus;
-import dev.tidemark.replica.LeaderStatus;
-import dev.tidemark.replica.Throughput;
+import dev.tidemark.replica.stats.FollowerStatus;
+import dev.tidemark.replica.stats.LeaderStatus;
+import dev.tidemark.replica.stats.Throughput;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

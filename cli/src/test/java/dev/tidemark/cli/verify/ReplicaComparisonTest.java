@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.cli.verify.PartitionVerdict.Status;
 import dev.tidemark.cli.verify.ReplicaComparison.Bounds;
-import dev.tidemark.log.RangeCheck;
-import dev.tidemark.scrub.CheckQuery;
+import dev.tidemark.log.check.RangeCheck;
+import dev.tidemark.repair.scrub.CheckQuery;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;

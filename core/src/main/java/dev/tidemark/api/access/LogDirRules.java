@@ -9,12 +9,12 @@ import static org.apache.kafka.common.acl.AclOperation.READ;
 import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
 import dev.tidemark.acl.Permissions;
-import dev.tidemark.compare.CompareField;
 import dev.tidemark.network.AccessRule;
 import dev.tidemark.network.Request;
 import dev.tidemark.protocol.field.LostTailField;
-import dev.tidemark.scrub.CheckField;
-import dev.tidemark.scrub.CheckQuery;
+import dev.tidemark.repair.compare.CompareField;
+import dev.tidemark.repair.scrub.CheckField;
+import dev.tidemark.repair.scrub.CheckQuery;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.tidemark.env.Probe;
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Timers;
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.logdir.LogDirWork;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.partition.Partitions;

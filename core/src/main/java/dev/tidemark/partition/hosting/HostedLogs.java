@@ -3,11 +3,11 @@ package dev.tidemark.partition.hosting;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.env.Shard;
-import dev.tidemark.log.CorruptLogException;
 import dev.tidemark.log.Journal;
-import dev.tidemark.log.LogConfig;
-import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.CorruptLogException;
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.logdir.AssignedLog;
 import dev.tidemark.logdir.DirectoryDeletion;
 import dev.tidemark.logdir.LogCloser;

@@ -1,7 +1,7 @@
 package dev.tidemark.partition.hosting;
 
 import dev.tidemark.env.Shard;
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.membership.LedPartitionCalls;
 import dev.tidemark.membership.WithdrawalRequest;
 import dev.tidemark.metadata.CommitConfig;

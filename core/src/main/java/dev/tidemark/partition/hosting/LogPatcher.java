@@ -2,7 +2,7 @@ package dev.tidemark.partition.hosting;
 
 import dev.tidemark.env.Background;
 import dev.tidemark.env.Directory;
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 

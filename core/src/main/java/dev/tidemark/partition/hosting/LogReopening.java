@@ -2,9 +2,9 @@ package dev.tidemark.partition.hosting;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Reply;
-import dev.tidemark.log.CorruptLogException;
-import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.CorruptLogException;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.log.manifest.ManifestFile;
 import dev.tidemark.logdir.LogCloser;
 import dev.tidemark.logdir.LogDirectory;

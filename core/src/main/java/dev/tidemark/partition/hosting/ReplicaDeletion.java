@@ -2,9 +2,9 @@ package dev.tidemark.partition.hosting;
 
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
-import dev.tidemark.log.LogConfig;
-import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.log.manifest.LogEditor;
 import dev.tidemark.logdir.DirectoryDeletion;
 import dev.tidemark.logdir.LogDirectory;

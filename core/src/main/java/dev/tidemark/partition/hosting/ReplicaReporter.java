@@ -2,7 +2,7 @@ package dev.tidemark.partition.hosting;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.ReplicaReport;

@@ -1,18 +1,18 @@
 package dev.tidemark.partition.hosting;
 
-import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.membership.PlannedHandovers;
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.TopicConfigs;
-import dev.tidemark.replica.CommittedPartition;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.replica.ReplicaContext;
 import dev.tidemark.replica.RoleListener;
+import dev.tidemark.replica.isr.CommittedPartition;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.kafka.common.Uuid;

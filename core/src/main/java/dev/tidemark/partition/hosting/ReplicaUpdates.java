@@ -1,8 +1,8 @@
 package dev.tidemark.partition.hosting;
 
 import dev.tidemark.env.Shard;
-import dev.tidemark.log.LogConfig;
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.logdir.AssignedLog;
 import dev.tidemark.metadata.EffectiveTopicConfig;
 import dev.tidemark.metadata.TopicConfigs;

@@ -2,7 +2,7 @@ package dev.tidemark.partition.hosting;
 
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Timers;
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.logdir.CopySpace;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.partition.ReplicaSlot;

@@ -2,7 +2,7 @@ package dev.tidemark.partition.move;
 
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.logdir.FutureLog;
 import dev.tidemark.logdir.LogDirectory;
 import org.slf4j.Logger;

@@ -1,7 +1,7 @@
 package dev.tidemark.partition.request;
 
 import dev.tidemark.env.Reply;
-import dev.tidemark.replica.LostTailEntry;
+import dev.tidemark.replica.losttail.LostTailEntry;
 import dev.tidemark.shard.ShardCalls;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package dev.tidemark.partition.request;
 
-import dev.tidemark.log.EpochEnd;
-import dev.tidemark.log.LogOffsetOutOfRangeException;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.LogOffsetOutOfRangeException;
+import dev.tidemark.log.epoch.EpochEnd;
 import dev.tidemark.protocol.request.ReceivedRequest;
 import org.apache.kafka.common.message.FetchResponseData.EpochEndOffset;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;

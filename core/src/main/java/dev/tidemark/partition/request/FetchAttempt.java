@@ -1,8 +1,8 @@
 package dev.tidemark.partition.request;
 
-import dev.tidemark.log.AbortedTxn;
-import dev.tidemark.log.LogOffsetOutOfRangeException;
-import dev.tidemark.log.LogRead;
+import dev.tidemark.log.common.AbortedTxn;
+import dev.tidemark.log.common.LogOffsetOutOfRangeException;
+import dev.tidemark.log.common.LogRead;
 import dev.tidemark.partition.Partitions;
 import dev.tidemark.protocol.FileRecords;
 import dev.tidemark.protocol.LegacyErrors;

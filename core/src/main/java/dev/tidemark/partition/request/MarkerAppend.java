@@ -3,11 +3,11 @@ package dev.tidemark.partition.request;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.env.Probe;
-import dev.tidemark.log.AppendOrigin;
-import dev.tidemark.log.AppendRejectedException;
-import dev.tidemark.log.AppendResult;
-import dev.tidemark.log.SegmentRollingException;
 import dev.tidemark.log.TransactionChecks;
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.common.AppendRejectedException;
+import dev.tidemark.log.common.AppendResult;
+import dev.tidemark.log.common.SegmentRollingException;
 import dev.tidemark.partition.Partitions;
 import dev.tidemark.protocol.batch.TransactionMarker;
 import dev.tidemark.replica.PartitionLeader;

@@ -2,10 +2,10 @@ package dev.tidemark.partition.request;
 
 import dev.tidemark.env.Background;
 import dev.tidemark.freshness.ReadGates;
-import dev.tidemark.log.EpochEnd;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.TimestampSearch;
-import dev.tidemark.log.TimestampedOffset;
+import dev.tidemark.log.common.TimestampedOffset;
+import dev.tidemark.log.epoch.EpochEnd;
 import dev.tidemark.metadata.ReadConfig;
 import dev.tidemark.partition.Partitions;
 import dev.tidemark.protocol.field.PrivateField;

@@ -4,11 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
-import dev.tidemark.log.AppendRejectedException;
-import dev.tidemark.log.AppendResult;
 import dev.tidemark.log.ClientBatch;
-import dev.tidemark.log.SegmentRollingException;
 import dev.tidemark.log.TransactionChecks;
+import dev.tidemark.log.common.AppendRejectedException;
+import dev.tidemark.log.common.AppendResult;
+import dev.tidemark.log.common.SegmentRollingException;
 import dev.tidemark.partition.Partitions;
 import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.protocol.request.ReceivedRequest;

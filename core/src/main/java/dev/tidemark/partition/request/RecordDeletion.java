@@ -1,7 +1,7 @@
 package dev.tidemark.partition.request;
 
 import dev.tidemark.env.Timers;
-import dev.tidemark.log.LogOffsetOutOfRangeException;
+import dev.tidemark.log.common.LogOffsetOutOfRangeException;
 import dev.tidemark.partition.Partitions;
 import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.replica.PartitionLeader;

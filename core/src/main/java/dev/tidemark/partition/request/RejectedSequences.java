@@ -1,7 +1,7 @@
 package dev.tidemark.partition.request;
 
 import dev.tidemark.env.Clock;
-import dev.tidemark.log.AppendRejectedException;
+import dev.tidemark.log.common.AppendRejectedException;
 import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.replica.PartitionLeader;

@@ -1,8 +1,8 @@
 package dev.tidemark.partition.request;
 
-import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
-import dev.tidemark.log.ProducerEntry;
+import dev.tidemark.log.common.LogId;
+import dev.tidemark.log.producer.ProducerEntry;
 import dev.tidemark.partition.Partitions;
 import dev.tidemark.replica.PartitionLeader;
 import java.util.ArrayList;

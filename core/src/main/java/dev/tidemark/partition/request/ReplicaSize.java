@@ -1,6 +1,6 @@
 package dev.tidemark.partition.request;
 
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 
 /**
  * The size of a replica on this broker.

@@ -1,6 +1,6 @@
 package dev.tidemark.replica.fetch;
 
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.replica.FetchPosition;
 import dev.tidemark.replica.FollowerStep;
 import java.util.LinkedHashMap;

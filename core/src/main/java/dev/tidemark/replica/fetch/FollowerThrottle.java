@@ -1,8 +1,8 @@
 package dev.tidemark.replica.fetch;
 
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.replica.PartitionFollower;
-import dev.tidemark.replica.SeenLeader;
+import dev.tidemark.replica.losttail.SeenLeader;
 import java.util.function.Predicate;
 
 /**

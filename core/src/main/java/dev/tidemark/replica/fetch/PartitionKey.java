@@ -1,6 +1,6 @@
 package dev.tidemark.replica.fetch;
 
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import org.apache.kafka.common.Uuid;
 
 /** Identifies a partition in requests and responses. */

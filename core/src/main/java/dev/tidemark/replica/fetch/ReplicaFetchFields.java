@@ -1,15 +1,15 @@
 package dev.tidemark.replica.fetch;
 
-import dev.tidemark.log.EpochStart;
+import dev.tidemark.log.epoch.EpochStart;
 import dev.tidemark.log.manifest.CompactionMark;
 import dev.tidemark.log.manifest.CompactionState;
 import dev.tidemark.log.manifest.PurgeMark;
 import dev.tidemark.protocol.field.PrivateField;
 import dev.tidemark.replica.AnnouncedRange;
 import dev.tidemark.replica.CompactionNotice;
-import dev.tidemark.replica.FollowerFetch;
 import dev.tidemark.replica.PurgeNotice;
 import dev.tidemark.replica.ReplicaFetchResponse;
+import dev.tidemark.replica.isr.FollowerFetch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

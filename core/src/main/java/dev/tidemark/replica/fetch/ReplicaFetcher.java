@@ -1,7 +1,7 @@
 package dev.tidemark.replica.fetch;
 
 import dev.tidemark.env.Timers;
-import dev.tidemark.log.EpochEnd;
+import dev.tidemark.log.epoch.EpochEnd;
 import dev.tidemark.protocol.FetchedPartitionData;
 import dev.tidemark.protocol.field.PrivateField;
 import dev.tidemark.replica.FetchPosition;

@@ -1,17 +1,17 @@
 package dev.tidemark.replica.fetch;
 
-import dev.tidemark.log.EpochEnd;
 import dev.tidemark.log.Prefetch;
+import dev.tidemark.log.epoch.EpochEnd;
 import dev.tidemark.log.manifest.CompactionMark;
 import dev.tidemark.protocol.FileRecords;
 import dev.tidemark.protocol.field.PrivateField;
 import dev.tidemark.protocol.request.ReceivedRequest;
 import dev.tidemark.replica.CompactionNotice;
-import dev.tidemark.replica.FollowerFetch;
 import dev.tidemark.replica.LeaderObserver;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.ReplicaFetchResponse;
-import dev.tidemark.replica.ReplicaRounds;
+import dev.tidemark.replica.isr.FollowerFetch;
+import dev.tidemark.replica.isr.ReplicaRounds;
 import java.io.IOException;
 import org.apache.kafka.common.message.FetchResponseData.EpochEndOffset;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;

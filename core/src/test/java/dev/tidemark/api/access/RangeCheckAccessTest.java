@@ -4,13 +4,13 @@ import static org.apache.kafka.common.resource.ResourceType.CLUSTER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.config.AuthorizerConfigs;
-import dev.tidemark.log.RangeCheck;
+import dev.tidemark.log.check.RangeCheck;
 import dev.tidemark.node.SimBroker;
 import dev.tidemark.node.SimClient;
 import dev.tidemark.node.SimExchange;
+import dev.tidemark.repair.scrub.CheckField;
+import dev.tidemark.repair.scrub.CheckQuery;
 import dev.tidemark.replica.PartitionReplica;
-import dev.tidemark.scrub.CheckField;
-import dev.tidemark.scrub.CheckQuery;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

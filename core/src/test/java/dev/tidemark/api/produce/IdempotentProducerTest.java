@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.log.Batches;
 import dev.tidemark.log.PartitionLog;
-import dev.tidemark.log.ProducerEntry;
+import dev.tidemark.log.producer.ProducerEntry;
 import dev.tidemark.node.SimBroker;
 import dev.tidemark.node.SimClient;
 import dev.tidemark.node.SimExchange;

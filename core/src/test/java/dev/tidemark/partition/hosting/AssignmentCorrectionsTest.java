@@ -3,8 +3,8 @@ package dev.tidemark.partition.hosting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.Reply;
-import dev.tidemark.log.LogConfig;
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.logdir.AssignedLog;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.membership.LedPartitionCalls;

@@ -2,11 +2,11 @@ package dev.tidemark.partition.move;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.log.AppendOrigin;
 import dev.tidemark.log.Batches;
-import dev.tidemark.log.EpochStart;
-import dev.tidemark.log.LogRead;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.common.LogRead;
+import dev.tidemark.log.epoch.EpochStart;
 import dev.tidemark.node.SimBroker;
 import dev.tidemark.node.SimClient;
 import dev.tidemark.virtual.VirtualClock;

@@ -3,13 +3,13 @@ package dev.tidemark.partition.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.freshness.ReadGates;
-import dev.tidemark.log.AppendOrigin;
 import dev.tidemark.log.Batches;
+import dev.tidemark.log.common.AppendOrigin;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.protocol.FileRecords;
-import dev.tidemark.replica.CommittedPartition;
 import dev.tidemark.replica.LeaderProofs;
 import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.replica.isr.CommittedPartition;
 import dev.tidemark.virtual.FakeShard;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.api.CurrentLeaders;
 import dev.tidemark.api.produce.ProduceHandler;
-import dev.tidemark.log.AppendOrigin;
+import dev.tidemark.log.common.AppendOrigin;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metrics.RequestMetrics;
 import dev.tidemark.network.AccessRule;

@@ -2,20 +2,20 @@ package dev.tidemark.partition.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.log.AppendOrigin;
 import dev.tidemark.log.Batches;
-import dev.tidemark.log.LogConfig;
-import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.partition.Partitions;
-import dev.tidemark.replica.CommittedPartition;
 import dev.tidemark.replica.HeldBackground;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.RoleListener;
 import dev.tidemark.replica.SingleReplica;
+import dev.tidemark.replica.isr.CommittedPartition;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;
 import dev.tidemark.virtual.VirtualTimers;

@@ -2,10 +2,10 @@ package dev.tidemark.partition.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.log.AppendOrigin;
 import dev.tidemark.log.Batches;
-import dev.tidemark.replica.CommittedPartition;
+import dev.tidemark.log.common.AppendOrigin;
 import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.replica.isr.CommittedPartition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -1,20 +1,20 @@
 package dev.tidemark.partition.request;
 
 import dev.tidemark.freshness.ReadGates;
-import dev.tidemark.log.LogConfig;
-import dev.tidemark.log.LogId;
 import dev.tidemark.log.LogOpenOptions;
 import dev.tidemark.log.PageCache;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.partition.Partitions;
-import dev.tidemark.replica.CommittedPartition;
 import dev.tidemark.replica.HeldBackground;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.LeaderProofs;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.RoleListener;
 import dev.tidemark.replica.SingleReplica;
+import dev.tidemark.replica.isr.CommittedPartition;
 import dev.tidemark.shard.ShardCalls;
 import dev.tidemark.virtual.FakeShard;
 import dev.tidemark.virtual.VirtualClock;

@@ -7,7 +7,7 @@ import dev.tidemark.api.CurrentLeaders;
 import dev.tidemark.api.fetch.FetchHandler;
 import dev.tidemark.api.fetch.FetchSessions;
 import dev.tidemark.api.produce.ProduceHandler;
-import dev.tidemark.log.AppendOrigin;
+import dev.tidemark.log.common.AppendOrigin;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metrics.RequestMetrics;
 import dev.tidemark.network.AccessRule;

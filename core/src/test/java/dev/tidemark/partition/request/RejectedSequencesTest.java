@@ -3,12 +3,12 @@ package dev.tidemark.partition.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.log.Batches;
-import dev.tidemark.log.LogConfig;
+import dev.tidemark.log.common.LogConfig;
 import dev.tidemark.node.SimBroker;
 import dev.tidemark.node.SimClient;
 import dev.tidemark.protocol.TopicLink;
-import dev.tidemark.replica.CommittedPartition;
 import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.replica.isr.CommittedPartition;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.freshness.RecordResult;
 import dev.tidemark.log.Batches;
-import dev.tidemark.log.LogConfig;
+import dev.tidemark.log.common.LogConfig;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.records.RecordAccess;
 import dev.tidemark.replica.PartitionLeader;

@@ -2,13 +2,13 @@ package dev.tidemark.replica.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.log.AppendOrigin;
 import dev.tidemark.log.Batches;
+import dev.tidemark.log.common.AppendOrigin;
 import dev.tidemark.protocol.TopicLink;
-import dev.tidemark.replica.CommittedPartition;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.ReplicaMarks;
-import dev.tidemark.replica.ReplicaRounds;
+import dev.tidemark.replica.isr.CommittedPartition;
+import dev.tidemark.replica.isr.ReplicaRounds;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;

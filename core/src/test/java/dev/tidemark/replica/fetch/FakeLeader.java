@@ -1,15 +1,15 @@
 package dev.tidemark.replica.fetch;
 
 import dev.tidemark.env.FileSlice;
-import dev.tidemark.log.LogRead;
+import dev.tidemark.log.common.LogRead;
 import dev.tidemark.protocol.FetchedPartitionData;
 import dev.tidemark.protocol.field.PrivateField;
 import dev.tidemark.replica.DirectFetch;
-import dev.tidemark.replica.FollowerFetch;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PolledLeader;
 import dev.tidemark.replica.ReplicaFetchResponse;
 import dev.tidemark.replica.StoredRecord;
+import dev.tidemark.replica.isr.FollowerFetch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

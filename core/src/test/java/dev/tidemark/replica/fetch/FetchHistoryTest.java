@@ -2,12 +2,12 @@ package dev.tidemark.replica.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.log.LogConfig;
-import dev.tidemark.replica.CommittedPartition;
+import dev.tidemark.log.common.LogConfig;
 import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.replica.PartitionLeader;
-import dev.tidemark.replica.ReplicaRounds;
 import dev.tidemark.replica.StoredRecord;
+import dev.tidemark.replica.isr.CommittedPartition;
+import dev.tidemark.replica.isr.ReplicaRounds;
 import dev.tidemark.virtual.SeededRandomness;
 import dev.tidemark.virtual.VirtualTimers;
 import java.util.List;

@@ -3,14 +3,14 @@ package dev.tidemark.replica.fetch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.tidemark.log.LogConfig;
-import dev.tidemark.replica.CommittedPartition;
+import dev.tidemark.log.common.LogConfig;
 import dev.tidemark.replica.FetchHold;
 import dev.tidemark.replica.FollowerStep;
-import dev.tidemark.replica.LagRule;
 import dev.tidemark.replica.PartitionLeader;
-import dev.tidemark.replica.ReplicaRounds;
 import dev.tidemark.replica.StoredRecord;
+import dev.tidemark.replica.isr.CommittedPartition;
+import dev.tidemark.replica.isr.LagRule;
+import dev.tidemark.replica.isr.ReplicaRounds;
 import dev.tidemark.virtual.VirtualTimers;
 import java.io.IOException;
 import java.util.ArrayList;

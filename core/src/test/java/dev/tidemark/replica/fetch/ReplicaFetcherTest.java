@@ -2,10 +2,10 @@ package dev.tidemark.replica.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.log.LogConfig;
-import dev.tidemark.replica.CommittedPartition;
+import dev.tidemark.log.common.LogConfig;
 import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.replica.StoredRecord;
+import dev.tidemark.replica.isr.CommittedPartition;
 import dev.tidemark.virtual.DiskFaults;
 import dev.tidemark.virtual.VirtualTimers;
 import java.io.IOException;

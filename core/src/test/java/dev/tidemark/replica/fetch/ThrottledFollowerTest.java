@@ -2,7 +2,7 @@ package dev.tidemark.replica.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.replica.CommittedPartition;
+import dev.tidemark.replica.isr.CommittedPartition;
 import dev.tidemark.virtual.VirtualTimers;
 import java.io.IOException;
 import java.util.List;

@@ -2,9 +2,9 @@ package dev.tidemark.replica.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.replica.CommittedPartition;
 import dev.tidemark.replica.PartitionLeader;
-import dev.tidemark.replica.ReplicaRounds;
+import dev.tidemark.replica.isr.CommittedPartition;
+import dev.tidemark.replica.isr.ReplicaRounds;
 import dev.tidemark.virtual.VirtualTimers;
 import java.io.IOException;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.tidemark.server.dashboard;
 
-import dev.tidemark.replica.LostTailEntry;
+import dev.tidemark.replica.losttail.LostTailEntry;
 import dev.tidemark.server.dashboard.BrokerCalls.Peer;
 import dev.tidemark.server.http.HttpException;
 import dev.tidemark.server.http.HttpReply;

@@ -1,7 +1,7 @@
 package dev.tidemark.server.diagnosis;
 
 import dev.tidemark.monitor.SnapshotQuery;
-import dev.tidemark.replica.LostTailEntry;
+import dev.tidemark.replica.losttail.LostTailEntry;
 import dev.tidemark.server.contract.Finding;
 import dev.tidemark.server.contract.Finding.Severity;
 import dev.tidemark.server.survey.BrokerReport;

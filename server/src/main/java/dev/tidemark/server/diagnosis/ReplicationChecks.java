@@ -1,13 +1,13 @@
 package dev.tidemark.server.diagnosis;
 
-import dev.tidemark.compare.ReplicaDifference;
 import dev.tidemark.env.SuggestedCommand;
 import dev.tidemark.monitor.ReplicaStatus;
 import dev.tidemark.monitor.ReplicationEvent;
 import dev.tidemark.monitor.ReplicationSnapshot;
-import dev.tidemark.replica.FollowerStatus;
-import dev.tidemark.replica.LeaderStatus;
-import dev.tidemark.scrub.DamagedRange;
+import dev.tidemark.repair.compare.ReplicaDifference;
+import dev.tidemark.repair.scrub.DamagedRange;
+import dev.tidemark.replica.stats.FollowerStatus;
+import dev.tidemark.replica.stats.LeaderStatus;
 import dev.tidemark.server.contract.Finding.Severity;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;

@@ -2,7 +2,7 @@ package dev.tidemark.server.fs;
 
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
-import dev.tidemark.log.JournalReplay;
+import dev.tidemark.log.journal.JournalReplay;
 import dev.tidemark.logdir.LogDirIdentity;
 import dev.tidemark.monitor.DiskTrend;
 import java.io.File;

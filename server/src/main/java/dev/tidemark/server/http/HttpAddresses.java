@@ -1,7 +1,7 @@
 package dev.tidemark.server.http;
 
 import dev.tidemark.config.BrokerConfig;
-import dev.tidemark.controller.BrokerIncarnation;
+import dev.tidemark.controller.broker.BrokerIncarnation;
 import dev.tidemark.metadata.InterBrokerListener;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.Node;

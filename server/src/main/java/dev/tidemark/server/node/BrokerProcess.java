@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.HeapBudget;
-import dev.tidemark.controller.BrokerIncarnation;
+import dev.tidemark.controller.broker.BrokerIncarnation;
 import dev.tidemark.env.ContainedException;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Shard;

@@ -4,7 +4,7 @@ import dev.tidemark.config.AuthorizerConfigs;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.HostPort;
 import dev.tidemark.config.SupportedConfigs;
-import dev.tidemark.controller.BrokerIncarnation;
+import dev.tidemark.controller.broker.BrokerIncarnation;
 import dev.tidemark.env.Shard;
 import dev.tidemark.node.Broker;
 import dev.tidemark.server.call.NodeCallers;

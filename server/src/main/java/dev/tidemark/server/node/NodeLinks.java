@@ -2,7 +2,7 @@ package dev.tidemark.server.node;
 
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.SupportedConfigs;
-import dev.tidemark.controller.BrokerIncarnation;
+import dev.tidemark.controller.broker.BrokerIncarnation;
 import dev.tidemark.env.Shard;
 import dev.tidemark.link.LinkDialers;
 import dev.tidemark.node.Broker;

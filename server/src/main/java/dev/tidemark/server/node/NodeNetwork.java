@@ -3,7 +3,7 @@ package dev.tidemark.server.node;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.ListenerAddress;
 import dev.tidemark.config.SupportedConfigs;
-import dev.tidemark.controller.BrokerIncarnation;
+import dev.tidemark.controller.broker.BrokerIncarnation;
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.ConnectionBounds;
 import dev.tidemark.node.Broker;

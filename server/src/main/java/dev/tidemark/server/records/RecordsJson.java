@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.tidemark.freshness.Position;
 import dev.tidemark.freshness.RecordResult.Served;
-import dev.tidemark.log.AbortedTxn;
+import dev.tidemark.log.common.AbortedTxn;
 import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.server.http.HttpException;
 import io.netty.buffer.ByteBufUtil;

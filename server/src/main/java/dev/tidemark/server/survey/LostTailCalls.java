@@ -3,7 +3,7 @@ package dev.tidemark.server.survey;
 import dev.tidemark.partition.request.LostTailAccess;
 import dev.tidemark.protocol.field.LostTailField;
 import dev.tidemark.protocol.field.LostTailField.Call;
-import dev.tidemark.replica.LostTailEntry;
+import dev.tidemark.replica.losttail.LostTailEntry;
 import dev.tidemark.server.call.Caller;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;

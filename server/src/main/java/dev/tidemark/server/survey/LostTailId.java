@@ -1,6 +1,6 @@
 package dev.tidemark.server.survey;
 
-import dev.tidemark.replica.LostTailEntry;
+import dev.tidemark.replica.losttail.LostTailEntry;
 
 /**
  * Identifies a lost tail. {@code 1:orders-0:4-7} is stored on broker 1, belongs to partition

@@ -2,10 +2,10 @@ package dev.tidemark.server.survey;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.tidemark.compare.ReplicaDifference;
 import dev.tidemark.monitor.ReplicaStatus;
 import dev.tidemark.monitor.ReplicationSnapshot;
 import dev.tidemark.monitor.SnapshotQuery;
+import dev.tidemark.repair.compare.ReplicaDifference;
 import dev.tidemark.server.contract.BrokerFacts;
 import dev.tidemark.server.contract.Contract;
 import dev.tidemark.server.contract.PartitionFacts;

@@ -7,7 +7,7 @@ import dev.tidemark.monitor.DiskTrend;
 import dev.tidemark.monitor.LeaderSummary;
 import dev.tidemark.monitor.ReplicationSnapshot;
 import dev.tidemark.protocol.field.PrivateField;
-import dev.tidemark.replica.Throughput;
+import dev.tidemark.replica.stats.Throughput;
 import dev.tidemark.server.contract.Finding;
 import dev.tidemark.server.survey.BrokerReport;
 import dev.tidemark.server.survey.ControllerReport;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.logdir.WaitingCopy;
 import dev.tidemark.monitor.ReplicaStatus;
-import dev.tidemark.replica.FollowerStatus;
-import dev.tidemark.replica.LeaderStatus;
-import dev.tidemark.replica.LostTailEntry;
-import dev.tidemark.replica.Throughput;
+import dev.tidemark.replica.losttail.LostTailEntry;
+import dev.tidemark.replica.stats.FollowerStatus;
+import dev.tidemark.replica.stats.LeaderStatus;
+import dev.tidemark.replica.stats.Throughput;
 import dev.tidemark.server.survey.BrokerReport;
 import dev.tidemark.server.survey.ControllerReport;
 import dev.tidemark.server.survey.Survey;

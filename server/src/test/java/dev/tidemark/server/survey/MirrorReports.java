@@ -7,8 +7,8 @@ import dev.tidemark.monitor.CommitLatency;
 import dev.tidemark.monitor.LeaderSummary;
 import dev.tidemark.monitor.ReplicaStatus;
 import dev.tidemark.monitor.ReplicationSnapshot;
-import dev.tidemark.replica.LeaderStatus;
-import dev.tidemark.replica.Throughput;
+import dev.tidemark.replica.stats.LeaderStatus;
+import dev.tidemark.replica.stats.Throughput;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package dev.tidemark.sim.check;
 
-import dev.tidemark.compare.ReplicaDifference;
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.node.NodeInsight;
+import dev.tidemark.repair.compare.ReplicaDifference;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.sim.SimulatedCluster;

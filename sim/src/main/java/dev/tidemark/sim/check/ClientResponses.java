@@ -1,6 +1,6 @@
 package dev.tidemark.sim.check;
 
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.protocol.request.ReceivedRequest;
 import dev.tidemark.virtual.SentFrame;
 import java.util.ArrayList;

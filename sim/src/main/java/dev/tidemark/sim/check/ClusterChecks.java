@@ -1,16 +1,16 @@
 package dev.tidemark.sim.check;
 
-import dev.tidemark.compare.ReplicaDifference;
 import dev.tidemark.env.Directory;
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.log.manifest.ManifestFile;
 import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.metadata.ReadConfig;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.protocol.TopicLink;
+import dev.tidemark.repair.compare.ReplicaDifference;
 import dev.tidemark.replica.HostedReplica;
-import dev.tidemark.replica.LostTailEntry;
 import dev.tidemark.replica.PartitionReplica;
+import dev.tidemark.replica.losttail.LostTailEntry;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.sim.NodeObserver;
 import dev.tidemark.sim.SimulatedCluster;

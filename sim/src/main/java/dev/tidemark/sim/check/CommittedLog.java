@@ -1,8 +1,8 @@
 package dev.tidemark.sim.check;
 
-import dev.tidemark.log.LogConfig;
-import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.log.common.LogId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package dev.tidemark.sim.check;
 
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.metadata.CommitConfig;
 import java.util.ArrayList;
 import java.util.Arrays;

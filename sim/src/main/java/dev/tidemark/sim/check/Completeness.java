@@ -1,6 +1,6 @@
 package dev.tidemark.sim.check;
 
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package dev.tidemark.sim.check;
 
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.protocol.request.ReceivedRequest;
 import dev.tidemark.replica.PartitionLeader;

@@ -1,11 +1,11 @@
 package dev.tidemark.sim.check;
 
 import dev.tidemark.env.Directory;
-import dev.tidemark.log.CorruptLogException;
-import dev.tidemark.log.LogId;
-import dev.tidemark.replica.LostTail;
-import dev.tidemark.replica.LostTailEntry;
-import dev.tidemark.replica.LostTails;
+import dev.tidemark.log.common.CorruptLogException;
+import dev.tidemark.log.common.LogId;
+import dev.tidemark.replica.losttail.LostTail;
+import dev.tidemark.replica.losttail.LostTailEntry;
+import dev.tidemark.replica.losttail.LostTails;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.tidemark.sim.check;
 
-import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.LogId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package dev.tidemark.sim.check;
 
-import dev.tidemark.log.AbortedTxn;
-import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.AbortedTxn;
+import dev.tidemark.log.common.LogConfig;
 import dev.tidemark.log.manifest.CompactionMark;
 import dev.tidemark.log.manifest.CompactionState;
 import dev.tidemark.sim.ClusterNode;

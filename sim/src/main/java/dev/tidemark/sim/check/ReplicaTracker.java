@@ -1,12 +1,12 @@
 package dev.tidemark.sim.check;
 
-import dev.tidemark.log.EpochStart;
-import dev.tidemark.log.LogConfig;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.log.epoch.EpochStart;
 import dev.tidemark.replica.HostedReplica;
-import dev.tidemark.replica.LostTailEntry;
-import dev.tidemark.replica.LostTails;
 import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.replica.losttail.LostTailEntry;
+import dev.tidemark.replica.losttail.LostTails;
 import dev.tidemark.sim.ClusterNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package dev.tidemark.sim.check;
 
 import dev.tidemark.freshness.RecordResult.Served;
-import dev.tidemark.log.AbortedTxn;
+import dev.tidemark.log.common.AbortedTxn;
 import java.util.List;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;

@@ -1,6 +1,6 @@
 package dev.tidemark.sim.check;
 
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.virtual.StoredFiles;
 import dev.tidemark.virtual.VirtualDisk;
 import java.nio.BufferUnderflowException;

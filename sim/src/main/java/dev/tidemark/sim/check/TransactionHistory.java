@@ -2,7 +2,7 @@ package dev.tidemark.sim.check;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

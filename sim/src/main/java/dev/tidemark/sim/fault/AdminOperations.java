@@ -1,7 +1,7 @@
 package dev.tidemark.sim.fault;
 
 import dev.tidemark.env.Directory;
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.protocol.AdminRequests;

@@ -1,6 +1,6 @@
 package dev.tidemark.sim.fault;
 
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.sim.ClusterNode;
 import java.util.List;
 import org.apache.kafka.metadata.PartitionRegistration;

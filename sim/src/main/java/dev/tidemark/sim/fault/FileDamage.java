@@ -2,10 +2,10 @@ package dev.tidemark.sim.fault;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
-import dev.tidemark.log.JournalReplay;
-import dev.tidemark.log.LogId;
-import dev.tidemark.log.OffsetCheckpoint;
-import dev.tidemark.log.PartitionFiles;
+import dev.tidemark.log.common.LogId;
+import dev.tidemark.log.file.OffsetCheckpoint;
+import dev.tidemark.log.file.PartitionFiles;
+import dev.tidemark.log.journal.JournalReplay;
 import dev.tidemark.logdir.LogDirCheckpoint;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.replica.HostedReplica;

@@ -2,12 +2,12 @@ package dev.tidemark.sim.fault;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.tidemark.log.LogId;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.protocol.request.ReceivedRequest;
-import dev.tidemark.replica.CommittedPartition;
 import dev.tidemark.replica.HostedReplica;
+import dev.tidemark.replica.isr.CommittedPartition;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.virtual.SimShard;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package dev.tidemark.sim.fault;
 
 import dev.tidemark.env.Directory;
-import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.sim.ClusterNode;

@@ -1,14 +1,14 @@
 package dev.tidemark.sim.fault;
 
-import dev.tidemark.log.LogId;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.log.manifest.ManifestFile;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.protocol.batch.BatchHeader;
+import dev.tidemark.repair.scrub.CheckField;
+import dev.tidemark.repair.scrub.CheckQuery;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionReplica;
-import dev.tidemark.scrub.CheckField;
-import dev.tidemark.scrub.CheckQuery;
 import dev.tidemark.sim.ClusterNode;
 import java.io.IOException;
 import java.util.List;

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.tidemark.link.MirrorPosition;
 import dev.tidemark.link.MirrorProblem;
 import dev.tidemark.link.MirrorStatus;
-import dev.tidemark.log.ProducerEntry;
+import dev.tidemark.log.producer.ProducerEntry;
 import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.replica.PartitionLeader;

@@ -2,7 +2,7 @@ package dev.tidemark.sim.load;
 
 import dev.tidemark.partition.request.LostTailAccess;
 import dev.tidemark.protocol.field.LostTailField;
-import dev.tidemark.replica.LostTailEntry;
+import dev.tidemark.replica.losttail.LostTailEntry;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

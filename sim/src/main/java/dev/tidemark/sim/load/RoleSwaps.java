@@ -3,11 +3,11 @@ package dev.tidemark.sim.load;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.link.MirrorStatus;
-import dev.tidemark.log.RemovedTail;
+import dev.tidemark.log.common.RemovedTail;
 import dev.tidemark.protocol.TopicLink.State;
-import dev.tidemark.replica.LostTails;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
+import dev.tidemark.replica.losttail.LostTails;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.sim.check.ClusterChecks;
 import dev.tidemark.sim.check.Invariant;

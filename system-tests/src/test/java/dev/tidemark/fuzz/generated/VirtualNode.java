@@ -3,7 +3,7 @@ package dev.tidemark.fuzz.generated;
 import dev.tidemark.config.AuthorizerConfigs;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.HeapBudget;
-import dev.tidemark.controller.BrokerIncarnation;
+import dev.tidemark.controller.broker.BrokerIncarnation;
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Reply;

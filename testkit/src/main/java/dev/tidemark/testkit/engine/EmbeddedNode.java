@@ -1,7 +1,7 @@
 package dev.tidemark.testkit.engine;
 
 import dev.tidemark.env.Shard;
-import dev.tidemark.log.LogOffsetOutOfRangeException;
+import dev.tidemark.log.common.LogOffsetOutOfRangeException;
 import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.replica.PartitionLeader;

@@ -7,7 +7,7 @@ import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.protocol.RequestEncoder;
 import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.protocol.field.LostTailField;
-import dev.tidemark.replica.LostTailEntry;
+import dev.tidemark.replica.losttail.LostTailEntry;
 import dev.tidemark.server.call.Caller;
 import dev.tidemark.testkit.LostTail;
 import java.io.IOException;

@@ -1,11 +1,11 @@
 package dev.tidemark.testkit.engine;
 
-import dev.tidemark.compare.CompareField;
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.InboundFrame;
 import dev.tidemark.env.OutboundFrame;
 import dev.tidemark.env.Shard;
+import dev.tidemark.repair.compare.CompareField;
 import dev.tidemark.testkit.spi.LinkState;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

@@ -1,9 +1,9 @@
 package dev.tidemark.testkit.engine;
 
 import dev.tidemark.env.FileSlice;
-import dev.tidemark.log.LogOffsetOutOfRangeException;
-import dev.tidemark.log.LogRead;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.common.LogOffsetOutOfRangeException;
+import dev.tidemark.log.common.LogRead;
 import dev.tidemark.testkit.RecordContent;
 import dev.tidemark.testkit.StoredRecord;
 import dev.tidemark.testkit.spi.TransactionIndex;

@@ -3,7 +3,7 @@ package org.apache.kafka.coordinator.share;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.env.Probe;
-import dev.tidemark.log.EpochHistory;
+import dev.tidemark.log.epoch.EpochHistory;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ReadShareGroupStateRequestData;

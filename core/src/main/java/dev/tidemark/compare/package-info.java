@@ -1,8 +1,0 @@
-/**
- * Compares the logs of leaders and followers by digests, and repairs a replica that differs. See
- * docs/decisions/0038-replicas-prove-their-logs.md.
- */
-@NullMarked
-package dev.tidemark.compare;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** Decisions on brokers' own requests. */
+@NullMarked
+package dev.tidemark.controller.broker;
+
+import org.jspecify.annotations.NullMarked;

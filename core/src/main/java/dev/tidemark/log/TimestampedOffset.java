@@ -1,8 +1,0 @@
-package dev.tidemark.log;
-
-/**
- * The result of a search by timestamp.
- *
- * @param leaderEpoch the leader epoch of the record's batch, or -1
- */
-public record TimestampedOffset(long timestampMs, long offset, int leaderEpoch) {}

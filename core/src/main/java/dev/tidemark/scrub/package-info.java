@@ -1,5 +1,0 @@
-/** Finds damaged batches in replicas, repairs them, and reports checksums to other nodes. */
-@NullMarked
-package dev.tidemark.scrub;
-
-import org.jspecify.annotations.NullMarked;
