@@ -213,6 +213,11 @@ public final class Cluster implements AutoCloseable {
     }
   }
 
+  /** Returns what a node's current process has written to disk. */
+  public long writtenBytes(int id) throws IOException {
+    return Usage.field(Path.of("/proc/" + process(id).pid(), "io"), "write_bytes:");
+  }
+
   public void freeze(int id) throws IOException, InterruptedException {
     rig.signal(process(id), "STOP");
   }

@@ -60,7 +60,7 @@ public final class Rig implements AutoCloseable {
     return Files.createTempDirectory(scratch, prefix + "-");
   }
 
-  Path log(String name) throws IOException {
+  public Path log(String name) throws IOException {
     return Files.createDirectories(logs).resolve(name + ".log");
   }
 

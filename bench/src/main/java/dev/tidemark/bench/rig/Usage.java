@@ -103,7 +103,7 @@ public record Usage(
     return Long.parseLong(stat.split(" +", -1)[8]) / TICKS_PER_SECOND;
   }
 
-  private static long field(Path file, String key) throws IOException {
+  static long field(Path file, String key) throws IOException {
     return Long.parseLong(line(file, key).replaceAll("\\D", ""));
   }
 

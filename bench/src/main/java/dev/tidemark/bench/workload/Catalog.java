@@ -56,6 +56,7 @@ public final class Catalog {
           Variants.replicaComparison(),
           new Rejoin(),
           new CompactedJoin(),
+          new Repairs(),
           new Mirroring());
 
   /** The workloads that run if none is named. Their figures are in docs/performance.md. */
@@ -80,6 +81,8 @@ public final class Catalog {
   /** Names that stand for several workloads. */
   public static final Map<String, List<String>> SETS =
       Map.of(
+          "storage",
+          List.of("compacted-join", "repair"),
           "availability",
           List.of(
               "admin-burst",
