@@ -55,6 +55,7 @@ public final class DigestScan {
   private boolean hasHole;
   private boolean isRewritten;
   private boolean isIndexWrong;
+  private long checkedMarkerOffset;
 
   /**
    * The producer whose next transaction marker is to be checked against the transaction index; -1
@@ -109,6 +110,20 @@ public final class DigestScan {
   /** Call on the log's shard after each step. False if the result must be discarded. */
   public boolean isCurrent() {
     return view.isCurrent();
+  }
+
+  /**
+   * Starts to rebuild an index that this scan has found to contradict a marker, and returns whether
+   * it did. Call on the shard, if the scan is current.
+   */
+  public boolean repairIndex(PartitionLog log) {
+    LogState state = log.state();
+    // A contradiction that rebuilds do not end must be reported.
+    boolean rebuilds = isIndexWrong && state.txnIndexRebuilds < state.segments.count();
+    if (rebuilds) {
+      state.onTxnIndexDamaged(state.segments.get(state.segments.floor(checkedMarkerOffset)));
+    }
+    return rebuilds;
   }
 
   /** Blocks. Empty if another step must follow. */
@@ -239,6 +254,7 @@ public final class DigestScan {
     marker.loadBatch();
     BatchRecords.EndMarker end =
         BatchRecords.endMarker(marker.buffer(), marker.header().position());
+    checkedMarkerOffset = marker.header().lastOffset();
     isIndexWrong = end != null && end.commit() == isAwaitedAborted;
     awaitedProducerId = -1;
     scanEndOffset = sumEndOffset;

@@ -179,7 +179,7 @@ public final class Scrubbing {
   /** Throws if the log was condemned. May run on the thread that closes the log. */
   public void requireNotCondemned() throws CorruptLogException {
     if (status.isCondemned()) {
-      throw new CorruptLogException(String.valueOf(status.failure()));
+      throw CorruptLogException.ofCondemned(String.valueOf(status.failure()));
     }
   }
 }

@@ -27,7 +27,7 @@ public final class TailCopy {
 
   private static final int PART_BYTES = 1 << 20;
 
-  /** A copy leaves as much space free as it takes, up to this, for the disk's other logs. */
+  /** A copy leaves a tenth of its size free, up to this, for the disk's other logs. */
   private static final long MAX_HEADROOM_BYTES = 64 << 20;
 
   private final PartitionLog log;
@@ -122,7 +122,7 @@ public final class TailCopy {
 
   /** Runs before each part, since other copies and appends take space meanwhile. */
   private void requireSpace(long bytesToSave) throws IOException {
-    long neededBytes = bytesToSave + Math.min(bytesToSave, MAX_HEADROOM_BYTES);
+    long neededBytes = bytesToSave + Math.min(bytesToSave / 10, MAX_HEADROOM_BYTES);
     long usableBytes = dir.usableBytes();
     if (usableBytes < neededBytes) {
       // The first words make this a Shortage.DISK_SPACE.

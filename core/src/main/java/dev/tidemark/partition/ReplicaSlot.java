@@ -41,9 +41,10 @@ public final class ReplicaSlot {
    * What copying a replica again needs to know.
    *
    * @param isDetached its log directory was removed from {@code log.dirs}; it may be intact there
+   * @param isCondemned a patch is known not to be enough
    * @param copyBytes the largest size measured of its files, which may be gone by now; 0 if unknown
    */
-  public record Damage(boolean isDetached, long copyBytes) {}
+  public record Damage(boolean isDetached, boolean isCondemned, long copyBytes) {}
 
   ReplicaSlot(ReplicaSlots slots, LogId id, @Nullable HostedReplica serving) {
     this.slots = slots;

@@ -151,10 +151,10 @@ class ReplicaSlotTest {
       case FAILING -> slot.transitionToFailing();
       case FAILED -> slot.transitionToFailed(failure);
       case REOPENING -> slot.transitionToReopening();
-      case DAMAGED -> slot.transitionToDamaged(new ReplicaSlot.Damage(false, 0));
+      case DAMAGED -> slot.transitionToDamaged(new ReplicaSlot.Damage(false, false, 0));
       case PATCHING -> slot.transitionToPatching();
       case MEASURING -> slot.transitionToMeasuring();
-      case REPLACING -> slot.transitionToReplacing(new ReplicaSlot.Damage(false, 0));
+      case REPLACING -> slot.transitionToReplacing(new ReplicaSlot.Damage(false, false, 0));
       case UNAVAILABLE -> slot.transitionToUnavailable();
       case CLOSING -> slot.transitionToClosing();
       case ORPHANED -> slot.transitionToOrphaned();

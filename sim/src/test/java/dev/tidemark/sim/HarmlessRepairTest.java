@@ -12,6 +12,7 @@ import dev.tidemark.sim.stage.TransactionClient;
 import dev.tidemark.sim.stage.Write;
 import dev.tidemark.virtual.VirtualDisk;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -138,13 +139,11 @@ class HarmlessRepairTest {
   }
 
   @Test
-  void aLeaderThatContradictsItselfLosesWithoutAMajorityAndRejoinsOnceScrubbed()
-      throws IOException {
-    start(TWO, Map.of("tidemark.scrub.interval.ms", "40000"));
+  void aLeaderThatContradictsItselfRebuildsItsIndexAndKeepsTheIsr() throws IOException {
+    start(TWO, Map.of());
     restartTheLeaderWithoutIndexAndChecksum();
     runForMs(20_000);
-    assertThat(stage.isr()).containsExactly(2);
-    runForMs(50_000);
+
     assertThat(stage.isr()).containsExactlyInAnyOrderElementsOf(TWO);
     assertThat(dir(1).readAll(INDEX)).isEqualTo(dir(2).readAll(INDEX));
     assertThat(stage.lostTails(1)).isEmpty();
@@ -165,7 +164,7 @@ class HarmlessRepairTest {
     assertThat(stage.isr()).containsExactlyInAnyOrderElementsOf(TWO);
     assertThat(peakBytes[0]).isBetween(usedBytes, usedBytes + 500_000);
 
-    disk.faults().capacityBytes(Long.MAX_VALUE);
+    disk.faults().capacityBytes(usedBytes + 8_000_000);
     runForMs(40_000);
     assertThat(stage.isr()).hasSize(3);
     assertThat(stage.lostTails(3)).hasSize(1);
@@ -192,5 +191,25 @@ class HarmlessRepairTest {
     assertThat(stage.isr()).hasSize(3);
     assertThat(stage.logBytes(3).equals(stage.logBytes(1))).isTrue();
     assertThat(stage.node(3).metadataLogDir().list()).noneMatch(name -> name.endsWith("-damaged"));
+  }
+
+  @Test
+  void aLogThatTheScrubberCannotPatchDoesNotRejoinWithAPartialPatch() throws IOException {
+    start(THREE, Map.of("tidemark.scrub.interval.ms", "20000"));
+    await(stage.operator().configureTopic(1, Map.of("segment.bytes", "8000000")));
+    runForMs(500);
+    writeSegments(16);
+    stage.stop(List.of(3));
+    stage.start(List.of(3));
+    stage.awaitIsr(THREE);
+    try (var segment = dir(3).open("00000000000000000000.log", Directory.OpenMode.READ_WRITE)) {
+      segment.write(ByteBuffer.allocate(5 << 20), 1 << 20);
+    }
+
+    runForMs(30_000);
+    stage.awaitIsr(TWO);
+    stage.awaitIsr(THREE);
+
+    assertThat(stage.logBytes(3).equals(stage.logBytes(1))).isTrue();
   }
 }

@@ -112,6 +112,9 @@ public final class TxnIndex {
 
   /** The entries, for a {@code Prefetch}; null if they are cached or exceed {@code maxBytes}. */
   public @Nullable FileSlice sliceUnlessResident(int maxBytes) throws IOException {
+    if (TxnIndexSums.EMPTY.equals(segment.txnSums())) {
+      return null;
+    }
     long bytes = file != null || dir.exists(name) ? open().size() : 0;
     return bytes == 0 || bytes > maxBytes || open().isResident(0, (int) bytes)
         ? null

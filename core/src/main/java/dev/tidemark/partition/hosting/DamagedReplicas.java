@@ -57,8 +57,8 @@ final class DamagedReplicas {
   }
 
   /** Takes a replica offline until it is patched or copied again. */
-  void add(ReplicaSlot slot, boolean isDetached) {
-    slot.transitionToDamaged(new ReplicaSlot.Damage(isDetached, 0));
+  void add(ReplicaSlot slot, boolean isDetached, boolean isCondemned) {
+    slot.transitionToDamaged(new ReplicaSlot.Damage(isDetached, isCondemned, 0));
     schedule();
   }
 
@@ -93,7 +93,10 @@ final class DamagedReplicas {
     }
     LogDirectory logDir = logs.logDirOf(id);
     // A copy is measured only after patching has failed.
-    if (logDir == null || slot.damage().isDetached() || slot.damage().copyBytes() > 0) {
+    if (logDir == null
+        || slot.damage().isDetached()
+        || slot.damage().isCondemned()
+        || slot.damage().copyBytes() > 0) {
       copy(slot);
     } else if (logs.onlineLogDirs().contains(logDir)) {
       slot.transitionToPatching();

@@ -74,7 +74,7 @@ public final class FailedPartitions {
     boolean isLed(LogId id);
 
     /** A log cannot be reopened because its files are damaged. */
-    void onDamaged(ReplicaSlot slot);
+    void onDamaged(ReplicaSlot slot, boolean isCondemned);
 
     /** Deletes an orphaned replica, whose log is now closed. */
     void delete(ReplicaSlot slot);

@@ -266,9 +266,9 @@ public final class HostedLogs implements MetadataListener {
   }
 
   /** A replica is damaged, and can be repaired only from its leader. */
-  void onDamaged(ReplicaSlot slot) {
+  void onDamaged(ReplicaSlot slot, boolean isCondemned) {
     if (replication.isClustered()) {
-      damaged.add(slot, false);
+      damaged.add(slot, false, isCondemned);
     } else {
       slot.transitionToUnavailable();
     }
@@ -374,7 +374,7 @@ public final class HostedLogs implements MetadataListener {
     ReplicaSlot slot = withdrawUnopened(id, reason);
     LogDirectory logDir = logDirs.logDirOf(id);
     if (reason instanceof CorruptLogException) {
-      onDamaged(slot);
+      onDamaged(slot, false);
     } else if (logDir != null) {
       failedIn(logDir).onOpenFailed(slot);
     } else {
@@ -384,7 +384,7 @@ public final class HostedLogs implements MetadataListener {
 
   /** Marks a partition as offline because its log directory is no longer configured. */
   void onDetached(LogId id, IOException reason) {
-    damaged.add(withdrawUnopened(id, reason), true);
+    damaged.add(withdrawUnopened(id, reason), true, false);
   }
 
   private ReplicaSlot withdrawUnopened(LogId id, IOException reason) {

@@ -74,8 +74,8 @@ final class HostedRepair implements FailedPartitions.Port {
   }
 
   @Override
-  public void onDamaged(ReplicaSlot slot) {
-    logs.onDamaged(slot);
+  public void onDamaged(ReplicaSlot slot, boolean isCondemned) {
+    logs.onDamaged(slot, isCondemned);
   }
 
   @Override

@@ -93,7 +93,7 @@ final class LogReopening {
     if (failure instanceof CorruptLogException && !isOrphaned()) {
       LOG.error("{} stays offline: {}", id, failure.getMessage());
       failed.withdrawOffline(slot);
-      port.onDamaged(slot);
+      port.onDamaged(slot, CorruptLogException.isCondemned(failure));
       done.run();
     } else {
       endClosed();

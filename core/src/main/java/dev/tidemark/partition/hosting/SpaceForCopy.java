@@ -118,7 +118,8 @@ final class SpaceForCopy {
   }
 
   private ReplicaSlot.Damage measured() {
-    return new ReplicaSlot.Damage(slot.damage().isDetached(), copyBytes);
+    return new ReplicaSlot.Damage(
+        slot.damage().isDetached(), slot.damage().isCondemned(), copyBytes);
   }
 
   private void cancel() {

@@ -7,6 +7,7 @@ import dev.tidemark.log.DigestQuery;
 import dev.tidemark.log.DigestScan;
 import dev.tidemark.log.RangeDigest;
 import dev.tidemark.log.common.LogId;
+import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -62,6 +63,8 @@ final class LocalDigests {
   private void onStep(Key key, DigestScan scan, Optional<RangeDigest> result) {
     if (!isValid(key.replica) || !scan.isCurrent()) {
       abandon(key);
+    } else if (key.replica instanceof PartitionLeader && scan.repairIndex(key.replica.log())) {
+      abandon(key); // a leader that withdrew instead could stop writes
     } else if (result.isPresent()) {
       finish(key, result.get());
     } else {

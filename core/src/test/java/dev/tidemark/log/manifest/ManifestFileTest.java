@@ -94,9 +94,9 @@ class ManifestFileTest {
     int retentionMs = 1_000;
     PassTimes times = PassTimes.NONE;
     long purgedBelow = 0;
-    for (long now = 1; now < 10 * retentionMs; now++) { // one offset and one pass per millisecond
+    for (long now = 1; now < 10L * retentionMs; now++) { // one offset and one pass per millisecond
       purgedBelow = Math.max(purgedBelow, times.expiredBelow(now, retentionMs));
-      assertThat(purgedBelow).isBetween(now - retentionMs * 5 / 4, Math.max(0, now - retentionMs));
+      assertThat(purgedBelow).isBetween(now - retentionMs * 5L / 4, Math.max(0, now - retentionMs));
       times = times.with(new PassTimes.Pass(now, now), purgedBelow);
     }
     assertThat(times.passes()).hasSizeLessThanOrEqualTo(PassTimes.MAX_PASSES);
