@@ -65,6 +65,16 @@ public final class GroupBudget {
     return Math.max(ofGroup, ofClient) + amount <= free;
   }
 
+  /**
+   * Whether a holder may take an amount that is known only afterwards. Another such amount may have
+   * used up the reserve, so a group that holds nothing is admitted up to one and a half times the
+   * limit, and up to twice if its client holds nothing either.
+   */
+  boolean admitsRead(Holder holder) {
+    long ceiling = limit + (clients.of(holder.client) == 0 ? limit : limit / 2);
+    return admits(holder, 1) || (groups.of(holder.group) == 0 && total < ceiling);
+  }
+
   /** Counts what a holder has taken, admitted or not, or with a negative amount given back. */
   public void add(Holder holder, long amount) {
     total += amount;

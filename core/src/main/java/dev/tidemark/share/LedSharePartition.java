@@ -49,8 +49,8 @@ final class LedSharePartition implements HighWatermarkListener {
   private final PartitionEvents events;
   private final String group;
 
-  /** Names the client that opened this, since records stay in flight without a member's lock. */
-  private final Holder holder;
+  /** One client is charged for all records, since they stay in flight without a member's lock. */
+  private Holder holder;
 
   private final TopicIdPartition id;
   private final PartitionLeader leader;
@@ -173,7 +173,7 @@ final class LedSharePartition implements HighWatermarkListener {
             state,
             writer,
             deadLetters,
-            new ShareReader(events, holder, leader, state, () -> changed = true));
+            new ShareReader(events, () -> holder, leader, state, () -> changed = true));
     changed = true;
   }
 
@@ -314,6 +314,18 @@ final class LedSharePartition implements HighWatermarkListener {
       return SharePartitions.failed(SharePartitions.OUT_OF_HEAP);
     }
     return acquired.isEmpty() ? null : acquired.get(0);
+  }
+
+  /** A client that has used up its share must not stop the group's members on other hosts. */
+  void maybeMoveCharge(Holder next) {
+    ShareStats stats = context.stats();
+    if (closedWith == null && stats.hasTooManyInFlight(holder) && !stats.hasTooManyInFlight(next)) {
+      stats.addPartitions(holder, -1);
+      stats.addInFlight(holder, 0, -countedEntries);
+      holder = next;
+      stats.addPartitions(holder, 1);
+      stats.addInFlight(holder, 0, countedEntries);
+    }
   }
 
   private Optional<PartitionData> read(ShareReader reader, Acquisition wanted) {

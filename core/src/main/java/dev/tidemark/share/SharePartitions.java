@@ -100,6 +100,7 @@ public final class SharePartitions {
       if (leader == null || leader.isStopped()) {
         error = notServed(id);
       } else if (partition != null) {
+        partition.maybeMoveCharge(wanted.holder());
         partition.join(wanted.member(), wanted.settings());
         error = partition.failure();
       } else if (context.stats().hasTooManyPartitions(wanted.holder())) {

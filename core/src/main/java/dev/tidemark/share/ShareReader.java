@@ -10,6 +10,7 @@ import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.share.GroupBudget.Holder;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Supplier;
 import kafka.server.share.ShardSharePartition;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.message.ShareFetchResponseData.PartitionData;
@@ -23,7 +24,7 @@ final class ShareReader {
   private static final int MAX_STEPS = 4;
 
   private final PartitionEvents events;
-  private final Holder holder;
+  private final Supplier<Holder> holder;
   private final PartitionLeader leader;
   private final ShardSharePartition state;
   private final Runnable onLoaded;
@@ -37,7 +38,7 @@ final class ShareReader {
   /** {@code onLoaded} is called when a read no longer has to wait for the disk. */
   ShareReader(
       PartitionEvents events,
-      Holder holder,
+      Supplier<Holder> holder,
       PartitionLeader leader,
       ShardSharePartition state,
       Runnable onLoaded) {
@@ -64,14 +65,14 @@ final class ShareReader {
     if (offset < 0 || offset >= end || (offset == fruitlessOffset && end == fruitlessEnd)) {
       return -1;
     }
-    return !state.isInFlight(offset) && events.context().stats().hasTooManyInFlight(holder)
+    return !state.isInFlight(offset) && events.context().stats().hasTooManyInFlight(holder.get())
         ? -1
         : offset;
   }
 
   /** Whether only other partitions' records in flight keep this one from delivering. */
   boolean waitsForHeap(ShareSettings settings) {
-    return events.context().stats().hasTooManyInFlight(holder)
+    return events.context().stats().hasTooManyInFlight(holder.get())
         && state.inFlightCount() == 0
         && state.nextOffset() < endOffset(settings);
   }

@@ -35,7 +35,7 @@ public final class ShareStats {
   }
 
   boolean hasTooManyInFlight(Holder holder) {
-    return !entries.admits(holder, 1);
+    return !entries.admitsRead(holder);
   }
 
   void addPartitions(Holder holder, int change) {

@@ -404,4 +404,30 @@ class FairSharesTest extends ShareGroupFixture {
 
     assertThat(other.fetch(1)).containsExactly("0-" + (records - 1) + "#1");
   }
+
+  @Test
+  void aGreedyClientDoesNotStopTheOtherMembersOfAGroupWhosePartitionItOpened() throws IOException {
+    startWithSmallHeap();
+    cluster.create("u", List.of(1));
+    cluster.produceAll(1, "u", "first");
+    cluster.configure(ConfigResource.Type.GROUP, "mixed", "share.auto.offset.reset", "earliest");
+    ShareClient greedy = new ShareClient(cluster, "greedy", "u").inGroup("mixed").join();
+    ShareClient other = new ShareClient(cluster, "other", "u").inGroup("mixed").join();
+    assertThat(greedy.fetch(1)).containsExactly("0-0#1");
+    greedy.acknowledge(1, 0, 0, ACCEPT);
+    produce(450);
+    fetchInNewGroupsUntil(Errors.REPLICA_NOT_AVAILABLE, true);
+    cluster.produceAll(1, "u", "second");
+
+    assertThat(other.fetch(1)).containsExactly("1-1#1");
+  }
+
+  @Test
+  void aReadThatOvershootsTheReserveDoesNotStopAGroupThatHoldsNothing() throws IOException {
+    startWithSmallHeap();
+    produce(900);
+    for (String group : List.of("a", "b", "c")) {
+      assertThat(memberOf(group, "t").fetch(1)).containsExactly("0-899#1");
+    }
+  }
 }
