@@ -42,7 +42,7 @@ public final class ReplicaSlot {
    *
    * @param isDetached its log directory was removed from {@code log.dirs}; it may be intact there
    * @param isCondemned a patch is known not to be enough
-   * @param copyBytes the largest size measured of its files, which may be gone by now; 0 if unknown
+   * @param copyBytes the size of its files when they were last measured; 0 if unknown
    */
   public record Damage(boolean isDetached, boolean isCondemned, long copyBytes) {}
 

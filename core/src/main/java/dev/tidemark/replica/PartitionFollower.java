@@ -609,7 +609,7 @@ public final class PartitionFollower extends PartitionReplica {
     marks().onTruncated();
     transitionTo(State.FETCHING);
     setHighWatermark(clampToLog(highWatermark()));
-    deleteRemovedFiles();
+    deleteRemovedFiles(0); // the records that replace them may need the space
   }
 
   void onCheckpointLowered() {

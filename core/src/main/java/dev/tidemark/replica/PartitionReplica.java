@@ -367,13 +367,17 @@ public abstract sealed class PartitionReplica implements AutoCloseable
 
   /** Schedules the deletion of the files of removed segments, after the configured delay. */
   public final void deleteRemovedFiles() {
+    deleteRemovedFiles(log.config().fileDeleteDelayMs());
+  }
+
+  final void deleteRemovedFiles(long delayMs) {
     List<String> names = log.takeFilesToDelete();
     if (!names.isEmpty()) {
       Directory dir = log.dir();
       context
           .timers()
           .schedule(
-              log.config().fileDeleteDelayMs(),
+              delayMs,
               () ->
                   context
                       .background()

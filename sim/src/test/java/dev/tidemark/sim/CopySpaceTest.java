@@ -142,4 +142,15 @@ class CopySpaceTest {
     cluster.runForMs(6_000);
     assertThat(waiting()).isEmpty();
   }
+
+  @Test
+  void aCopyDoesNotWaitForTheSizeOfFilesThatAreGone() throws IOException {
+    damage(3 * MB, "t");
+    LinkedClusters.deleteRecords(cluster, "t", 50);
+
+    data().delete("t-0");
+    setFree(4 * MB);
+
+    assertRepaired("t");
+  }
 }

@@ -112,7 +112,10 @@ public sealed interface LogEdit {
   record ContinueCopy(CompactionState source, long offset) implements LogEdit {
     @Override
     public ReplicaManifest applyTo(ReplicaManifest old) {
-      return old.withCompaction(old.compaction().continuedAt(source, offset));
+      CompactionState state = old.compaction().continuedAt(source, offset);
+      return state.equals(old.compaction())
+          ? old
+          : old.withCompaction(state).withPasses(old.passes().limitedTo(state.cleanBelow()));
     }
   }
 

@@ -32,6 +32,13 @@ public record PassTimes(List<Pass> passes) {
         .orElse(0);
   }
 
+  PassTimes limitedTo(long cleanBelow) {
+    return new PassTimes(
+        passes.stream()
+            .map(pass -> new Pass(Math.min(pass.endOffset, cleanBelow), pass.wallMs))
+            .toList());
+  }
+
   PassTimes with(Pass latest, long purgedBelow) {
     List<Pass> kept = new ArrayList<>(passes);
     if (kept.stream().allMatch(pass -> pass.endOffset < latest.endOffset)) {

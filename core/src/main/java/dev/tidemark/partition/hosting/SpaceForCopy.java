@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps a damaged replica {@link SlotState#MEASURING} until its new copy fits, since a full volume
  * would fail the healthy partitions on it too. Then claims the space until the copy has caught up.
- * The copy is assumed to be as large as the damaged segments. Owned by the data shard.
+ * The copy is assumed to be as large as the damaged segments, so deleting those ends the wait.
+ * Owned by the data shard.
  */
 final class SpaceForCopy {
   private static final Logger LOG =
@@ -24,10 +25,7 @@ final class SpaceForCopy {
   private static final long CHECK_INTERVAL_MS = 5_000;
   private static final long PROGRESS_INTERVAL_MS = 250;
 
-  /**
-   * For indexes and new records, in percent of the damaged files that still exist. Deleting those
-   * files thus lets a replica return that had fitted before.
-   */
+  /** For indexes and new records. */
   private static final int SPARE_PERCENT = 10;
 
   private final Timers timers;
@@ -69,7 +67,7 @@ final class SpaceForCopy {
       cancel();
       return;
     }
-    long knownBytes = copyBytes;
+
     LogDirectory holder = logs.logDirOf(id);
     logs.failedIn(target)
         .work()
@@ -78,9 +76,9 @@ final class SpaceForCopy {
             CopySpace.QUEUE,
             () -> {
               long fileBytes = holder == null ? 0 : holder.copySpace().segmentBytes(id);
-              long bytes = Math.max(knownBytes, fileBytes);
+
               return new Result(
-                  bytes, claim.tryAcquire(id, bytes, fileBytes * SPARE_PERCENT / 100));
+                  fileBytes, claim.tryAcquire(id, fileBytes, fileBytes * SPARE_PERCENT / 100));
             },
             Reply.of(
                 this::onChecked,

@@ -204,7 +204,7 @@ final class Comparison {
     // A damaged batch also stops a cleaner, and can be repaired only before the follower is needed.
     compare(
         DigestQuery.ofBatches(query.startOffset(), query.endOffset(), endOffset).forPart(0),
-        this::nextWindow,
+        () -> skipTo(query.startOffset()),
         (own, reply) -> skipTo(query.startOffset()));
   }
 

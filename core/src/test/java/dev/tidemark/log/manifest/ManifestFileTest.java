@@ -121,4 +121,16 @@ class ManifestFileTest {
 
     assertThat(editor.awaitCommit()).isTrue();
   }
+
+  @Test
+  void aCopyThatContinuesAtALessCompactedLogForgetsWhenItsSourceWasCompacted() throws IOException {
+    LogEditor editor = open(false);
+    editor.apply(
+        new LogEdit.StartCopy(
+            new CompactionState(new CompactionMark(9, 0, 0, 9, 0), 9, 0, 0, 0), 0));
+
+    editor.apply(new LogEdit.ContinueCopy(CompactionState.NONE, 1));
+
+    assertThat(editor.current().passes().expiredBelow(100, 1)).isZero();
+  }
 }
