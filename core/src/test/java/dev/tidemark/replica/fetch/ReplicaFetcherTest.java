@@ -205,6 +205,7 @@ class ReplicaFetcherTest {
     leader.respondToListOffsets();
     assertThat(leader.fetches).as("while the truncation is written").isEmpty();
     produce(1, "a");
+    timers.runNext(); // queues the deletion of the truncated files
     timers.runNext();
     assertThat(leader.last().maxWaitMs()).isZero();
     leader.respondToFetch();
