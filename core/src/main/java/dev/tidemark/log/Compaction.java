@@ -203,6 +203,7 @@ public final class Compaction {
         first,
         cleaned.sources().size(),
         Segment.resumed(state.dir, cleaned.summary(), state.clock.wallMs()));
+    state.onTxnIndexSealed(state.segments.get(first));
     state.clearPositionCache();
 
     List<String> snapshots = removeSnapshots(end);

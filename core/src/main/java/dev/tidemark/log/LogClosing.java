@@ -66,6 +66,7 @@ final class LogClosing {
     if (active.isAnythingDirty()) {
       active.seal();
       TxnIndexChecksum.seal(state.dir, active.baseOffset(), active.txnSums());
+      state.onTxnIndexSealed(active);
     }
     if (!state.snapshots.has(state.logEndOffset) && state.needsProducerSnapshot()) {
       state.snapshots.take(state.logEndOffset, state.producers);

@@ -18,6 +18,7 @@ import dev.tidemark.log.producer.ProducerState;
 import dev.tidemark.log.segment.PositionCache;
 import dev.tidemark.log.segment.Segment;
 import dev.tidemark.log.segment.Segments;
+import dev.tidemark.log.segment.TxnIndexChecksum;
 import dev.tidemark.log.segment.TxnIndexSums;
 import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.protocol.batch.BatchRecords;
@@ -224,6 +225,15 @@ final class LogState {
     unsynced.markWritten(segment.name());
     unsynced.markNamesChanged();
     return segment;
+  }
+
+  /**
+   * Has the next flush sync a final checksum, or a power loss would make the index look damaged.
+   */
+  void onTxnIndexSealed(Segment segment) {
+    if (!TxnIndexSums.EMPTY.equals(segment.txnSums())) {
+      unsynced.markWritten(TxnIndexChecksum.name(segment.baseOffset()));
+    }
   }
 
   /** Rolls on the calling thread. */

@@ -110,6 +110,7 @@ final class SegmentRoll {
       state.snapshots.register(next.baseOffset());
       state.unsynced.markWritten(ProducerSnapshots.name(next.baseOffset()));
     }
+    state.onTxnIndexSealed(state.segments.active());
     state.segments.add(next);
     state.unsynced.markNamesChanged();
     state.flushes.onSealed();

@@ -154,6 +154,7 @@ final class TxnIndexRepair {
       segment.txnIndex().onReplaced(sums);
       state.txnIndexRebuilds++;
       state.unsynced.markWritten(name);
+      state.onTxnIndexSealed(segment);
       state.unsynced.markNamesChanged();
     }
 

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>While the index is growing, this file is either empty or has one extra byte, so that it never
  * passes as a final checksum. The checksum comes from the {@link TxnIndexSums} in memory, so it
- * never confirms a file that was changed under a running broker. The file is never synced: if it is
- * stale or torn, the index is rebuilt from the segment, which only costs time.
+ * never confirms a file that was changed under a running broker. The file is synced with the next
+ * flush: if it is stale or torn, the index is rebuilt from the segment, which only costs time.
  */
 public final class TxnIndexChecksum {
   private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.log.TxnIndexChecksum");
@@ -59,7 +59,7 @@ public final class TxnIndexChecksum {
 
   private TxnIndexChecksum() {}
 
-  private static String name(long baseOffset) {
+  public static String name(long baseOffset) {
     return SegmentMarkers.name(PREFIX, baseOffset);
   }
 
@@ -156,6 +156,7 @@ public final class TxnIndexChecksum {
       for (long baseOffset : unverified(dir, dir.list())) {
         if (dir.exists(FileNames.of(baseOffset, FileNames.TXN_INDEX))) {
           update(dir, baseOffset, compute(dir, baseOffset));
+          dir.syncFile(name(baseOffset));
         } else {
           delete(dir, baseOffset);
         }
