@@ -72,8 +72,8 @@
             <phase>prepare-package</phase>
             <goals><goal>unpack-dependencies</goal></goals>
             <configuration>
-              <!-- Of Kafka's broker, the engine uses only the package kafka.server.share. -->
-              <excludes>%regex[kafka.(?!server.share).*[.]class],module-info.class,META-INF/versions/**,META-INF/maven/**/pom.xml,META-INF/native-image/**,META-INF/MANIFEST.MF,META-INF/*.SF,META-INF/*.DSA,META-INF/*.RSA,META-INF/services/java.security.Provider,META-INF/LICENSE*,META-INF/NOTICE*,LICENSE*,NOTICE*</excludes>
+              <!-- Of Kafka's broker, the engine uses only the package kafka.server.share. Of OpenTelemetry, Kafka uses only the metrics. -->
+              <excludes>%regex[kafka.(?!server.share).*[.]class],%regex[.*opentelemetry.proto.(collector|trace|logs|profiles).*],module-info.class,META-INF/versions/**,META-INF/maven/**/pom.xml,META-INF/native-image/**,META-INF/MANIFEST.MF,META-INF/*.SF,META-INF/*.DSA,META-INF/*.RSA,META-INF/services/java.security.Provider,META-INF/LICENSE*,META-INF/NOTICE*,LICENSE*,NOTICE*</excludes>
               <outputDirectory>${project.build.outputDirectory}/tidemark-engine</outputDirectory>
             </configuration>
           </execution>
