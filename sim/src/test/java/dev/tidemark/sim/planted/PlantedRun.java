@@ -36,7 +36,8 @@ public record PlantedRun(String topic, boolean comparesReplicas) implements IntF
           && seed % VOTERS_APART_EVERY == 0) {
         violations = simulation(seed / VOTERS_APART_EVERY, VOTERS_APART).run().violations();
       }
-      if (!violations.isEmpty()) {
+      // A run that merely throws proves nothing about the checkers, so the search goes on.
+      if (!violations.isEmpty() && !violations.get(0).startsWith("an event failed")) {
         return CAUGHT + "seed " + seed + ": " + violations.get(0).lines().findFirst().orElse("");
       }
     }
