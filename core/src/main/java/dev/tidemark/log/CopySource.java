@@ -7,7 +7,7 @@ import dev.tidemark.log.common.LogRead;
 import dev.tidemark.log.epoch.LeaderEpochs;
 import dev.tidemark.log.manifest.LogEdit;
 import dev.tidemark.log.manifest.ReplicaManifest;
-import dev.tidemark.log.segment.BatchScanner;
+import dev.tidemark.log.segment.BatchCursor;
 import dev.tidemark.log.segment.Segment;
 import dev.tidemark.log.segment.StoredBatchRules;
 import java.io.IOException;
@@ -63,7 +63,7 @@ public final class CopySource {
     Segment segment = frozen.segments.get(Math.max(0, frozen.segments.floor(startOffset)));
     frozen.logEndOffset = startOffset;
     if (startOffset > segment.baseOffset()) {
-      BatchScanner first = segment.shortScan(segment.checkedPositionOf(startOffset));
+      BatchCursor first = segment.cursor(segment.checkedPositionOf(startOffset));
       if (first.next()) {
         frozen.logEndOffset = Math.min(startOffset, first.header().baseOffset());
       }

@@ -4,10 +4,9 @@ import dev.tidemark.env.Shortage;
 import dev.tidemark.log.RangeDigest.Status;
 import dev.tidemark.log.cleaner.CleanedTransactions;
 import dev.tidemark.log.common.AbortedTxn;
-import dev.tidemark.log.common.CorruptLogException;
 import dev.tidemark.log.manifest.CompactionState;
 import dev.tidemark.log.producer.ProducerEntry;
-import dev.tidemark.log.segment.BatchScanner;
+import dev.tidemark.log.segment.BatchCursor;
 import dev.tidemark.log.segment.Segment;
 import dev.tidemark.log.segment.StoredBatchRules;
 import dev.tidemark.protocol.batch.BatchHeader;
@@ -186,22 +185,20 @@ public final class DigestScan {
       throws IOException {
     boolean checksCrc = query.kind() != DigestQuery.Kind.BATCHES;
     boolean skips = skipsRecords && !checksCrc;
-    StoredBatchRules rules = new StoredBatchRules(log.epochs, log.logStartOffset);
-    BatchScanner scanner =
-        new BatchScanner(
-            segment.file(), position, segment.size(), skips ? BatchHeader.SIZE : BUFFER_BYTES);
+    BatchCursor cursor =
+        segment
+            .cursor(position, skips ? BatchHeader.SIZE : BUFFER_BYTES)
+            .from(nextOffset == query.startOffset() ? 0 : nextOffset)
+            .below(segmentEnd)
+            .withEpochs(new StoredBatchRules(log.epochs, log.logStartOffset));
     do {
-      if (!scanner.next()) {
-        throw new CorruptLogException(segment.path() + " " + scanner.fault());
+      cursor.next();
+      if (checksCrc) {
+        cursor.requireCrc();
       }
-      BatchHeader batch = scanner.header();
-      long lowest = nextOffset == query.startOffset() ? segment.baseOffset() : nextOffset;
-      if (rules.violation(batch, lowest, segmentEnd) != null
-          || (checksCrc && !scanner.crcMatches())) {
-        throw new CorruptLogException(segment.path() + " has a damaged " + batch);
-      }
-      add(log, scanner);
-      position = (int) scanner.nextPosition();
+      BatchHeader batch = cursor.header();
+      add(log, cursor);
+      position = (int) cursor.nextPosition();
       nextOffset = batch.lastOffset() + 1;
       bytesRead += skips ? Math.min(batch.sizeInBytes(), SKIP_BYTES) : batch.sizeInBytes();
       skipsRecords = batch.sizeInBytes() >= SKIP_BYTES;
@@ -211,14 +208,14 @@ public final class DigestScan {
         && (checksCrc || skips == skipsRecords));
   }
 
-  private void add(LogState log, BatchScanner scanner) throws IOException {
-    BatchHeader batch = scanner.header();
+  private void add(LogState log, BatchCursor cursor) throws IOException {
+    BatchHeader batch = cursor.header();
     firstOffset = Math.min(firstOffset, batch.baseOffset());
     if (awaitedProducerId >= 0
         && batch.isControl()
         && batch.producerId() == awaitedProducerId
         && batch.lastOffset() < query.horizon()) {
-      checkIndexAgainst(scanner);
+      checkIndexAgainst(cursor);
     }
     isCompacted |= batch.baseOffset() > nextOffset && nextOffset < sumEndOffset;
     boolean isBelowMark = batch.lastOffset() < query.compactedBelow();
@@ -245,12 +242,12 @@ public final class DigestScan {
       sums[query.partOf(batch.lastOffset())] +=
           mix(mix(mix(batch.baseOffset(), batch.leaderEpoch()), batch.crc()), isAborted ? 1 : 0);
     } else if (!batch.isControl() && !isAborted && batch.recordCount() > 0) {
-      scanner.loadBatch();
-      records.add(scanner.header(), scanner.buffer());
+      cursor.loadBatch();
+      records.add(cursor.header(), cursor.buffer());
     }
   }
 
-  private void checkIndexAgainst(BatchScanner marker) throws IOException {
+  private void checkIndexAgainst(BatchCursor marker) throws IOException {
     marker.loadBatch();
     BatchRecords.EndMarker end =
         BatchRecords.endMarker(marker.buffer(), marker.header().position());

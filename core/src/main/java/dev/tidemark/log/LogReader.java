@@ -5,6 +5,7 @@ import dev.tidemark.log.common.CorruptLogException;
 import dev.tidemark.log.common.LogOffsetOutOfRangeException;
 import dev.tidemark.log.common.LogRead;
 import dev.tidemark.log.common.TimestampedOffset;
+import dev.tidemark.log.segment.BatchCursor;
 import dev.tidemark.log.segment.BatchScanner;
 import dev.tidemark.log.segment.OffsetSearch;
 import dev.tidemark.log.segment.ReadEnd;
@@ -106,8 +107,8 @@ final class LogReader {
     Segment segment = state.segments.get(Math.max(0, state.segments.floor(offset)));
     int cached = state.positions().get(offset, segment.baseOffset());
     if (cached >= 0) {
-      BatchScanner scanner = segment.shortScan(cached);
-      if (scanner.next() && scanner.header().baseOffset() != offset) {
+      BatchCursor cursor = segment.cursor(cached);
+      if (cursor.next() && cursor.header().baseOffset() != offset) {
         throw OffsetSearch.outOfOrder(segment, cached);
       }
     }
@@ -145,47 +146,31 @@ final class LogReader {
   /** Verifies every batch on the way, since a wrong result makes a consumer skip records. */
   private @Nullable TimestampedOffset inSegment(int index, long timestampMs) throws IOException {
     Segment segment = state.segments.get(index);
-    BatchScanner scanner = segment.shortScan(segment.positionBeforeTime(timestampMs));
-    long nextOffset = segment.baseOffset();
-    while (scanner.next()) {
-      int position = (int) scanner.position();
-      nextOffset = requireInOrder(index, scanner, nextOffset);
-      TimestampedOffset found = inBatch(scanner, timestampMs);
-      if (!scanner.crcMatches()) {
-        throw OffsetSearch.wrongCrc(segment, position);
-      }
+    BatchCursor cursor =
+        segment
+            .cursor(segment.positionBeforeTime(timestampMs))
+            .below(state.segments.endOffset(index, state.logEndOffset));
+    while (cursor.next()) {
+      cursor.requireCrc();
+      TimestampedOffset found = inBatch(cursor, timestampMs);
       if (found != null) {
-        if (segment.checkedPositionOf(found.offset()) != position) {
-          throw OffsetSearch.outOfOrder(segment, position);
-        }
+        OffsetSearch.requireAt(segment, found.offset(), (int) cursor.position());
         return found;
       }
     }
-    segment.requireScannedToEnd(scanner);
     return null;
   }
 
-  /** Checks the offsets of the scanner's batch, and returns the offset after it. */
-  private long requireInOrder(int index, BatchScanner scanner, long minBaseOffset)
-      throws CorruptLogException {
-    BatchHeader batch = scanner.header();
-    if (batch.baseOffset() < minBaseOffset
-        || batch.lastOffset() >= state.segments.endOffset(index, state.logEndOffset)) {
-      throw OffsetSearch.outOfOrder(state.segments.get(index), (int) scanner.position());
-    }
-    return batch.lastOffset() + 1;
-  }
-
-  private @Nullable TimestampedOffset inBatch(BatchScanner scanner, long timestampMs)
+  private @Nullable TimestampedOffset inBatch(BatchCursor cursor, long timestampMs)
       throws IOException {
-    BatchHeader batch = scanner.header();
+    BatchHeader batch = cursor.header();
     if (batch.maxTimestampMs() < timestampMs || batch.lastOffset() < state.logStartOffset) {
       return null;
     }
-    scanner.loadBatch();
+    cursor.loadBatch();
     BatchRecords.TimestampAndOffset found =
         BatchRecords.firstAtOrAfter(
-            scanner.buffer(), batch.position(), timestampMs, state.logStartOffset);
+            cursor.buffer(), batch.position(), timestampMs, state.logStartOffset);
     return found == null
         ? null
         : new TimestampedOffset(found.timestampMs(), found.offset(), batch.leaderEpoch());
@@ -223,27 +208,23 @@ final class LogReader {
   private long scanMaxTimestamp(int index, long endOffsetExclusive) throws IOException {
     Segment segment = state.segments.get(index);
     long maxTimestampMs = TimeIndex.NO_TIMESTAMP;
-    BatchScanner scanner = segment.longScan(segment.checkedPositionOf(state.logStartOffset));
-    long nextOffset = segment.baseOffset();
-    while (scanner.next()) {
-      nextOffset = requireInOrder(index, scanner, nextOffset);
-      if (nextOffset > endOffsetExclusive) {
-        if (scanner.next()) { // no CRC covers the base offset, so only its successor confirms it
-          long unused = requireInOrder(index, scanner, nextOffset);
-        }
-        return maxTimestampMs;
+    BatchCursor cursor =
+        segment
+            .cursor(segment.checkedPositionOf(state.logStartOffset), BatchScanner.LONG_SCAN_BYTES)
+            .below(state.segments.endOffset(index, state.logEndOffset));
+    while (cursor.next()) {
+      if (cursor.nextOffset() > endOffsetExclusive) {
+        cursor.confirm();
+        break;
       }
-      if (!scanner.crcMatches()) {
-        throw OffsetSearch.wrongCrc(segment, (int) scanner.position());
-      }
-      BatchHeader batch = scanner.header();
+      cursor.requireCrc();
+      BatchHeader batch = cursor.header();
       if (batch.baseOffset() < state.logStartOffset) {
-        maxTimestampMs = Math.max(maxTimestampMs, maxTimestampFromLogStart(scanner));
+        maxTimestampMs = Math.max(maxTimestampMs, maxTimestampFromLogStart(cursor));
       } else if (batch.recordCount() > 0) {
         maxTimestampMs = Math.max(maxTimestampMs, batch.maxTimestampMs());
       }
     }
-    segment.requireScannedToEnd(scanner);
     return maxTimestampMs;
   }
 
@@ -251,11 +232,11 @@ final class LogReader {
    * The max timestamp among the batch's records at or above the log start offset. Uses a binary
    * search, so that a batch of any size is read at most 64 times.
    */
-  private long maxTimestampFromLogStart(BatchScanner scanner) throws IOException {
+  private long maxTimestampFromLogStart(BatchCursor cursor) throws IOException {
     long low = TimeIndex.NO_TIMESTAMP;
-    long high = scanner.header().maxTimestampMs();
+    long high = cursor.header().maxTimestampMs();
     for (long probe = high; low < high; probe = high - ((high - low - 1) >>> 1)) {
-      TimestampedOffset found = inBatch(scanner, probe);
+      TimestampedOffset found = inBatch(cursor, probe);
       if (found == null) {
         high = probe - 1;
       } else {

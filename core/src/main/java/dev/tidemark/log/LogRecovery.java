@@ -410,7 +410,7 @@ final class LogRecovery {
       return false;
     }
     int startIndex = Math.max(0, state.segments.floor(state.logStartOffset));
-    BatchScanner scanner = state.segments.get(startIndex).longScan(0);
+    BatchScanner scanner = state.segments.get(startIndex).uncheckedScan(0);
     while (scanner.next()) {
       BatchHeader batch = scanner.header();
       if (batch.lastOffset() >= state.logStartOffset) {
@@ -426,7 +426,7 @@ final class LogRecovery {
       Probe.RECOVERY_REBUILDS_EPOCHS.reached();
       LeaderEpochs rebuilt = new LeaderEpochs();
       for (int i = 0; i < state.segments.count(); i++) {
-        BatchScanner scanner = state.segments.get(i).longScan(0);
+        BatchScanner scanner = state.segments.get(i).uncheckedScan(0);
         while (scanner.next()) {
           rebuilt.assign(scanner.header().leaderEpoch(), scanner.header().baseOffset());
         }

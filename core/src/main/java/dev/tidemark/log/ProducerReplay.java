@@ -4,6 +4,7 @@ import dev.tidemark.log.common.AbortedTxn;
 import dev.tidemark.log.manifest.ReplicaManifest;
 import dev.tidemark.log.producer.ProducerSnapshots;
 import dev.tidemark.log.producer.ProducerWindow;
+import dev.tidemark.log.segment.BatchCursor;
 import dev.tidemark.log.segment.BatchScanner;
 import dev.tidemark.log.segment.OffsetSearch;
 import dev.tidemark.log.segment.Segment;
@@ -22,7 +23,6 @@ final class ProducerReplay {
   private final LogState state;
   private final boolean fillsTxnIndexes;
   private boolean checksOrder = true;
-  private long nextOffset;
   private AbortListener listener = txn -> {};
 
   /** Receives aborted transactions in marker order. */
@@ -137,11 +137,16 @@ final class ProducerReplay {
     if (from > segment.baseOffset()) {
       start = checksOrder ? segment.checkedPositionOf(from) : segment.positionOf(from);
     }
-    BatchScanner scanner = segment.longScan(start);
+    long segmentEnd =
+        state.segments.endOffset(state.segments.floor(segment.baseOffset()), Long.MAX_VALUE);
+    BatchScanner scanner =
+        checksOrder
+            ? segment.cursor(start, BatchScanner.LONG_SCAN_BYTES).below(segmentEnd)
+            : segment.uncheckedScan(start);
     while (scanner.next() && scanner.header().baseOffset() < endOffset) {
       BatchHeader batch = scanner.header();
-      if (checksOrder) {
-        check(segment, scanner);
+      if (scanner instanceof BatchCursor cursor && needsCrc(batch)) {
+        cursor.requireCrc();
       }
       if (EpochMarker.mayBePromotion(batch)) {
         replayPromotion(scanner);
@@ -161,7 +166,7 @@ final class ProducerReplay {
       }
     }
     if (checksOrder && scanner.position() != segment.size()) {
-      checkEarlyEnd(segment, scanner, endOffset);
+      OffsetSearch.requireAt(segment, endOffset, (int) scanner.position());
     }
   }
 
@@ -174,29 +179,11 @@ final class ProducerReplay {
   }
 
   /**
-   * Checks the batch's offset order and CRC. While the log is being opened, a batch without a
-   * producer may be damaged: it does not affect the replay, and the scrubber can repair it in
-   * place. Both producer fields must show this, since one of them may be the damaged one.
+   * While the log is being opened, a batch without a producer may be damaged: it does not affect
+   * the replay, and the scrubber can repair it in place. Both producer fields must show this, since
+   * one of them may be the damaged one.
    */
-  private void check(Segment segment, BatchScanner scanner) throws IOException {
-    if (scanner.header().baseOffset() < Math.max(nextOffset, segment.baseOffset())) {
-      throw OffsetSearch.outOfOrder(segment, (int) scanner.position());
-    }
-    boolean hasProducer = scanner.header().hasProducerId() || scanner.header().producerEpoch() >= 0;
-    if ((hasProducer || !fillsTxnIndexes) && !scanner.crcMatches()) {
-      throw OffsetSearch.wrongCrc(segment, (int) scanner.position());
-    }
-    nextOffset = scanner.header().lastOffset() + 1;
-  }
-
-  private void checkEarlyEnd(Segment segment, BatchScanner scanner, long endOffset)
-      throws IOException {
-    if (scanner.fault() != null) {
-      segment.requireScannedToEnd(scanner);
-    }
-    if (state.segments.get(state.segments.floor(endOffset)).baseOffset() != segment.baseOffset()
-        || segment.checkedPositionOf(endOffset) != scanner.position()) {
-      throw OffsetSearch.outOfOrder(segment, (int) scanner.position());
-    }
+  private boolean needsCrc(BatchHeader batch) {
+    return !fillsTxnIndexes || batch.hasProducerId() || batch.producerEpoch() >= 0;
   }
 }

@@ -120,13 +120,11 @@ final class Truncation {
    * damaged. Taking the damage for a compaction gap would also remove records below {@code offset}.
    */
   static SegmentBoundary boundary(Segment segment, long offset) throws IOException {
-    OffsetSearch search = new OffsetSearch(segment, offset, true);
-    int position = search.run(segment.offsetIndex());
-    long endOffset = search.previousEndOffset();
-    if (endOffset < offset && segment.checkedPositionOf(endOffset) != position) {
-      throw OffsetSearch.outOfOrder(segment, position);
+    SegmentBoundary found = OffsetSearch.find(segment, offset);
+    if (found.endOffset() < offset) {
+      OffsetSearch.requireAt(segment, found.endOffset(), found.position());
     }
-    return new SegmentBoundary(position, endOffset);
+    return found;
   }
 
   private void truncateSegment(

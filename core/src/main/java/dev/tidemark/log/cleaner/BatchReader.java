@@ -2,6 +2,7 @@ package dev.tidemark.log.cleaner;
 
 import dev.tidemark.env.LogFile;
 import dev.tidemark.log.common.CorruptLogException;
+import dev.tidemark.log.segment.BatchCursor;
 import dev.tidemark.log.segment.StoredBatchRules;
 import dev.tidemark.protocol.batch.BatchHeader;
 import java.io.IOException;
@@ -13,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * batch.
  */
 public final class BatchReader {
-  private final BatchHeader header = new BatchHeader();
+
   private ByteBuffer buffer;
 
-  private final @Nullable StoredBatchRules rules;
+  private final StoredBatchRules rules;
 
   /** Where the previous read ended, so that the next can check the order of offsets. */
   private CleaningPlan.@Nullable Source lastSource;
@@ -25,7 +26,7 @@ public final class BatchReader {
   private long nextOffset;
 
   public BatchReader(int bufferBytes, @Nullable StoredBatchRules rules) {
-    this.rules = rules;
+    this.rules = rules == null ? StoredBatchRules.ANY_EPOCH : rules;
     this.buffer = ByteBuffer.allocate(Math.max(bufferBytes, BatchHeader.SIZE));
   }
 
@@ -37,69 +38,21 @@ public final class BatchReader {
    */
   public ByteBuffer read(LogFile file, int position, CleaningPlan.Source source)
       throws IOException {
-    int end = source.size();
-    if (end - position < BatchHeader.SIZE) {
-      throw damaged(file, position);
-    }
-    if (position != nextPosition || !source.equals(lastSource)) {
-      nextOffset = source.baseOffset();
-    }
-    fill(file, position, end);
-    int bytes = validBytes(file, position, source);
-    if (bytes == 0) {
-      header.wrap(buffer, 0);
-      buffer = ByteBuffer.allocate((int) header.sizeInBytes());
-      fill(file, position, end);
-      bytes = validBytes(file, position, source);
-    }
+    boolean continues = position == nextPosition && source.equals(lastSource);
+    BatchCursor cursor =
+        new BatchCursor(
+                file, position, source.size(), buffer, continues ? nextOffset : source.baseOffset())
+            .below(source.endOffset())
+            .withEpochs(rules);
+    do {
+      cursor.next();
+      cursor.requireCrc();
+      cursor.loadBatch();
+    } while (cursor.isNextLoaded());
+    buffer = cursor.buffer();
     lastSource = source;
-    nextPosition = position + bytes;
-    return buffer.limit(bytes).position(0);
-  }
-
-  private void fill(LogFile file, int position, int end) throws IOException {
-    buffer.clear().limit(Math.min(buffer.capacity(), end - position));
-    int wanted = buffer.limit();
-    if (file.read(buffer, position) != wanted) {
-      throw new IOException(file.path() + " is shorter than " + end + " bytes");
-    }
-    buffer.flip();
-  }
-
-  /**
-   * Returns the total size of the complete batches in the buffer, after validating them. The CRC
-   * does not cover the base offset, so offsets are checked against the segment's range.
-   */
-  private int validBytes(LogFile file, int position, CleaningPlan.Source source)
-      throws CorruptLogException {
-    int at = 0;
-    while (buffer.limit() - at >= BatchHeader.SIZE) {
-      header.wrap(buffer, at);
-      long size = header.sizeInBytes();
-      if (size < BatchHeader.SIZE
-          || header.magic() != BatchHeader.MAGIC_V2
-          || size > source.size() - position - (long) at
-          || header.lastOffsetDelta() < 0
-          || header.baseOffset() < source.baseOffset()
-          || header.lastOffset() >= source.endOffset()) {
-        throw damaged(file, position + at);
-      }
-      if (size > buffer.limit() - at) {
-        return at;
-      }
-      if (!header.crcMatches()
-          || (rules != null && rules.violation(header, nextOffset, source.endOffset()) != null)) {
-        throw damaged(file, position + at);
-      }
-      nextOffset = header.lastOffset() + 1;
-      at += (int) size;
-    }
-    return at;
-  }
-
-  private static CorruptLogException damaged(LogFile file, int position) {
-    return new CorruptLogException(
-        "%s is damaged at position %d; restore the partition from a backup"
-            .formatted(file.path(), position));
+    nextPosition = (int) cursor.nextPosition();
+    nextOffset = cursor.nextOffset();
+    return buffer.limit(nextPosition - position).position(0);
   }
 }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param truncations how often the log has been truncated. Segment sizes alone do not reveal a
  *     truncation, since a segment may grow back to the same size
  * @param expiryMs delete horizons up to this time have passed
- * @param rules validates batch headers; null if there is no other replica from which to repair a
+ * @param rules validates leader epochs; null if there is no other replica from which to repair a
  *     damaged header
  */
 public record CleaningPlan(

@@ -12,8 +12,11 @@ import org.jspecify.annotations.Nullable;
  * Iterates over the batches of a file, starting at a batch boundary. Reads only headers unless
  * {@link #loadBatch} is called. Stops at the first incomplete or invalid batch, and {@link #fault}
  * gives the reason.
+ *
+ * <p>Only recovery and repair, which expect damage, use this class directly. All other readers use
+ * a {@link BatchCursor}.
  */
-public final class BatchScanner {
+public sealed class BatchScanner permits BatchCursor {
   /** The read size for the few batches between two index entries. */
   public static final int SHORT_SCAN_BYTES = 4096;
 
@@ -31,13 +34,20 @@ public final class BatchScanner {
   private boolean isTorn;
 
   public BatchScanner(LogFile file, long position, long end, int readBytes) {
+    this(file, position, end, bufferFor(end - position, readBytes));
+  }
+
+  BatchScanner(LogFile file, long position, long end, ByteBuffer buffer) {
     this.file = file;
     this.nextPosition = position;
     this.position = position;
     this.end = end;
-    this.buffer =
-        ByteBuffer.allocate((int) Math.min(readBytes, Math.max(end - position, 0))).limit(0);
+    this.buffer = buffer.limit(0);
     this.bufferStart = position;
+  }
+
+  static ByteBuffer bufferFor(long remainingBytes, int readBytes) {
+    return ByteBuffer.allocate((int) Math.min(readBytes, Math.max(remainingBytes, 0)));
   }
 
   /** Advances to the next batch. Returns false at the end or at a fault. */
@@ -121,6 +131,19 @@ public final class BatchScanner {
   private boolean fail(String reason) {
     fault = reason;
     return false;
+  }
+
+  /**
+   * Whether the buffer has all of the next batch, so that reading it leaves the buffer as it is.
+   */
+  public boolean isNextLoaded() {
+    int at = (int) (nextPosition - bufferStart);
+    return buffer.limit() - at >= BatchHeader.SIZE
+        && new BatchHeader().wrap(buffer, at).sizeInBytes() <= buffer.limit() - at;
+  }
+
+  String path() {
+    return file.path();
   }
 
   public BatchHeader header() {

@@ -17,8 +17,6 @@ import java.io.IOException;
  *     position again.
  */
 public record ReadEnd(int position, long nextOffset, boolean isBatchStart) {
-  private static final long NO_PREVIOUS = -1;
-  private static final long NO_BATCH = -2;
 
   /**
    * Finds the end of the whole batches that start at {@code from} and fit in {@code maxBytes}.
@@ -31,68 +29,31 @@ public record ReadEnd(int position, long nextOffset, boolean isBatchStart) {
       Segment segment, int from, long startOffset, int maxBytes, boolean atLeastOneBatch)
       throws IOException {
     int limit = from + Math.max(maxBytes, 0);
-    OffsetIndex index = segment.offsetIndex();
-    BatchScanner scanner = segment.shortScan(Math.max(from, index.boundaryBefore(limit)));
-    long previousEnd = scanTo(scanner, limit);
-    if (previousEnd == NO_PREVIOUS
-        && index.contains(scanner.header().lastOffset(), (int) scanner.position())
-        && scanner.position() != from) {
-      return new ReadEnd((int) scanner.position(), scanner.header().baseOffset(), true);
+    int indexed = segment.offsetIndex().boundaryBefore(limit);
+    BatchCursor cursor =
+        indexed > from && indexed <= limit ? segment.cursorOnIndexed(indexed) : null;
+    if (cursor == null) {
+      cursor = segment.cursor(from);
+      cursor.next();
+    } else if (cursor.nextPosition() > limit) {
+      return new ReadEnd(indexed, cursor.header().baseOffset(), true);
     }
-    if (previousEnd < 0 && scanner.position() != from) {
-      // The index or a header is wrong, so ignore the index and scan from the start of the read.
-      scanner = segment.shortScan(from);
-      previousEnd = scanTo(scanner, limit);
-    }
-    int position = (int) scanner.position();
-    if (previousEnd == NO_BATCH) {
-      throw new CorruptLogException(
-          "%s at position %d%s. Run 'tidemark verify' to repair it"
-              .formatted(segment.path(), position, Segment.faultOf(scanner)));
-    }
-    if (position == from) {
-      return atLeastOneBatch
-          ? afterFirstBatch(segment, scanner, startOffset)
-          : new ReadEnd(from, startOffset, false);
-    }
-    boolean isContiguous = scanner.header().baseOffset() == previousEnd;
-    if (!isContiguous) {
-      confirm(segment, previousEnd, position);
-    }
-    return new ReadEnd(position, previousEnd, isContiguous);
-  }
-
-  private static ReadEnd afterFirstBatch(Segment segment, BatchScanner scanner, long startOffset)
-      throws IOException {
-    if (scanner.header().baseOffset() != startOffset) {
-      confirm(segment, startOffset, (int) scanner.position());
-    }
-    int position = (int) scanner.nextPosition();
-    long nextOffset = scanner.header().lastOffset() + 1;
-    return new ReadEnd(
-        position, nextOffset, scanner.next() && scanner.header().baseOffset() == nextOffset);
-  }
-
-  /** Uses the adjacent batches to distinguish a compaction gap from a damaged base offset. */
-  private static void confirm(Segment segment, long offset, int position) throws IOException {
-    if (segment.checkedPositionOf(offset) != position) {
-      throw OffsetSearch.outOfOrder(segment, position);
-    }
-  }
-
-  /**
-   * Advances to the first batch that ends after {@code limit}. Returns the end offset of the
-   * preceding batch, {@link #NO_PREVIOUS} if the scan did not pass any batch, or {@link #NO_BATCH}
-   * at a fault.
-   */
-  private static long scanTo(BatchScanner scanner, int limit) throws IOException {
-    long previousEnd = NO_PREVIOUS;
-    while (scanner.next()) {
-      if (scanner.nextPosition() > limit) {
-        return previousEnd;
+    while (cursor.nextPosition() <= limit) {
+      if (!cursor.next()) {
+        throw new IllegalArgumentException("The read reaches the end of " + segment.path());
       }
-      previousEnd = Math.max(0, scanner.header().lastOffset() + 1);
     }
-    return NO_BATCH;
+    int position = (int) cursor.position();
+    if (position == from && !atLeastOneBatch) {
+      return new ReadEnd(from, startOffset, false);
+    }
+    long offset = position == from ? startOffset : cursor.previousEndOffset();
+    boolean isContiguous = cursor.header().baseOffset() == offset;
+    if (!isContiguous) {
+      OffsetSearch.requireAt(segment, offset, position);
+    }
+    return position == from
+        ? new ReadEnd((int) cursor.nextPosition(), cursor.nextOffset(), cursor.isContinued())
+        : new ReadEnd(position, offset, isContiguous);
   }
 }

@@ -327,41 +327,53 @@ public final class Segment {
    * The position of the first batch that ends at or after {@code offset}, or the segment's size.
    */
   public int positionOf(long offset) throws IOException {
-    return new OffsetSearch(this, offset, false).run(offsetIndex());
+    return OffsetSearch.findUnchecked(this, offset);
   }
 
   /**
    * Like {@link #positionOf}, but throws at a damaged base offset, which would mislead a reader.
    */
   public int checkedPositionOf(long offset) throws IOException {
-    return new OffsetSearch(this, offset, true).run(offsetIndex());
+    return OffsetSearch.find(this, offset).position();
   }
 
-  public BatchScanner shortScan(int position) throws IOException {
+  /** A cursor for the few batches between two index entries. */
+  public BatchCursor cursor(int position) throws IOException {
+    return cursor(position, BatchScanner.SHORT_SCAN_BYTES);
+  }
+
+  public BatchCursor cursor(int position, int readBytes) throws IOException {
+    return new BatchCursor(
+        file(), position, size, BatchScanner.bufferFor(size - position, readBytes), baseOffset);
+  }
+
+  /**
+   * A cursor whose current batch is at a position from the offset index. Null unless that batch and
+   * its entry confirm each other, since no checksum covers the index.
+   */
+  @Nullable BatchCursor cursorOnIndexed(int position) throws IOException {
+    if (position <= 0 || position >= size) {
+      return null;
+    }
+    BatchCursor cursor = cursor(position);
+    try {
+      cursor.next();
+    } catch (CorruptLogException e) {
+      if (CorruptLogException.isLoss(e)) {
+        throw e;
+      }
+      return null;
+    }
+    return offsetIndex().contains(cursor.header().lastOffset(), position) ? cursor : null;
+  }
+
+  private BatchScanner shortScan(int position) throws IOException {
     return new BatchScanner(file(), position, size, BatchScanner.SHORT_SCAN_BYTES);
   }
 
-  public BatchScanner longScan(int position) throws IOException {
+  /** For recovery, which must get past damage. */
+  public BatchScanner uncheckedScan(int position) throws IOException {
     return new BatchScanner(file(), position, size, BatchScanner.LONG_SCAN_BYTES);
-  }
-
-  /** Throws unless the scan reached the end of the segment. Returns the segment's size. */
-  public int requireScannedToEnd(BatchScanner scanner) throws IOException {
-    if (scanner.position() != size) {
-      throw new CorruptLogException(
-          path()
-              + " at position "
-              + scanner.position()
-              + " of "
-              + size
-              + faultOf(scanner)
-              + "; restore the partition from another replica");
-    }
-    return size;
-  }
-
-  static String faultOf(BatchScanner scanner) {
-    return scanner.fault() == null ? "" : " " + scanner.fault();
   }
 
   /** The position from which to scan for the first batch with at least this timestamp. */

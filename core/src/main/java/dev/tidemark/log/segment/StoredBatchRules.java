@@ -12,13 +12,18 @@ import org.jspecify.annotations.Nullable;
  *     on
  */
 public record StoredBatchRules(LeaderEpochs epochs, long logStartOffset) {
+  /** Checks only the offsets. */
+  public static final StoredBatchRules ANY_EPOCH = new StoredBatchRules(new LeaderEpochs(), 0);
+
+  static final String OUT_OF_ORDER = "offsets out of order";
+
   /** Returns why the header is invalid for this offset range, or null if it is valid. */
   public @Nullable String violation(BatchHeader batch, long startOffset, long endOffset) {
     if (batch.baseOffset() < startOffset
         || batch.baseOffset() >= endOffset
         || batch.lastOffsetDelta() < 0
         || batch.lastOffset() >= endOffset) {
-      return "offsets out of order";
+      return OUT_OF_ORDER;
     }
     int epoch = epochs.epochForOffset(batch.lastOffset());
     boolean isKnown = epoch != LeaderEpochs.NONE && batch.lastOffset() >= logStartOffset;

@@ -98,7 +98,7 @@ final class TimeIndexSearch {
     } catch (CorruptLogException e) {
       return -1; // whoever reads the damaged batch reports it
     }
-    BatchScanner scanner = segment.shortScan(position);
+    BatchScanner scanner = scan(position, segment.size());
     boolean isConfirmed =
         scanner.next()
             && scanner.header().baseOffset() <= entry.offset()
