@@ -46,13 +46,14 @@ public final class Positions {
       return TokenVerdict.PENDING;
     }
     boolean overwritten = batch != null && batch.baseOffset() <= token.offset();
-    if (overwritten || log.epochForOffset(Math.min(token.offset(), highWatermark - 1)) > epoch) {
+    if (overwritten
+        || log.epochs().epochForOffset(Math.min(token.offset(), highWatermark - 1)) > epoch) {
       return TokenVerdict.LOST;
     }
     if (token.offset() < highWatermark) {
       return TokenVerdict.EXPIRED;
     }
-    EpochEnd end = log.trueEndOffsetForEpoch(epoch);
+    EpochEnd end = log.epochs().trueEndOffsetForEpoch(epoch);
     boolean endedBefore =
         epoch < knownEpoch && !end.isUndefined() && end.endOffsetExclusive() <= token.offset();
     return endedBefore ? TokenVerdict.LOST_FOR_NOW : TokenVerdict.PENDING;

@@ -16,7 +16,7 @@ final class EpochComparison {
   EpochComparison(PartitionLog log, int otherEpoch) {
     this.log = log;
     this.endOffset = log.logEndOffset();
-    this.nextEpoch = Math.max(log.latestEpoch(), otherEpoch);
+    this.nextEpoch = Math.max(log.epochs().latestEpoch(), otherEpoch);
   }
 
   boolean isComplete() {
@@ -35,8 +35,8 @@ final class EpochComparison {
 
   /** Takes the source's largest epoch that is at most {@link #nextEpoch}, and its end offset. */
   void onSourceEnd(EpochEnd source) {
-    if (nextEpoch > log.latestEpoch()) {
-      nextEpoch = log.latestEpoch();
+    if (nextEpoch > log.epochs().latestEpoch()) {
+      nextEpoch = log.epochs().latestEpoch();
       return;
     }
     endOffset = Math.min(endOffset, source.endOffsetExclusive());
@@ -45,8 +45,10 @@ final class EpochComparison {
       return;
     }
     // The source lacks this log's epochs above its own, and this log may lack that one.
-    endOffset = Math.min(endOffset, log.trueEndOffsetForEpoch(source.epoch()).endOffsetExclusive());
-    int last = log.epochForOffset(endOffset - 1);
+    endOffset =
+        Math.min(
+            endOffset, log.epochs().trueEndOffsetForEpoch(source.epoch()).endOffsetExclusive());
+    int last = log.epochs().epochForOffset(endOffset - 1);
     nextEpoch = last < source.epoch() ? last : -1;
   }
 }

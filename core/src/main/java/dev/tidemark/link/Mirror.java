@@ -105,7 +105,7 @@ final class Mirror implements LeaderObserver {
     this.partition = new TopicPartition(log.id().topic(), log.id().partition());
     this.source = source;
     this.startMs = nowMs();
-    this.sourceEpoch = log.latestEpoch();
+    this.sourceEpoch = log.epochs().latestEpoch();
     this.appender = new MirrorAppender(leader, partition, points::forgetHorizon);
     this.comparison = new EpochComparison(log, -1);
   }
@@ -293,7 +293,7 @@ final class Mirror implements LeaderObserver {
     if (comparison.isComplete()) {
       keptEndOffset = comparison.endOffset();
       mustRestart = false;
-      if (log.latestEpoch() < 0 && keptEndOffset > 0) {
+      if (log.epochs().latestEpoch() < 0 && keptEndOffset > 0) {
         transitionTo(State.LISTING);
       } else {
         readLastKeptBatch();
@@ -348,7 +348,7 @@ final class Mirror implements LeaderObserver {
     } catch (LogOffsetOutOfRangeException e) {
       reroute(); // retention has deleted it meanwhile
     } catch (IOException e) {
-      log.failureLog().warn("Read at " + offset, e);
+      log.status().failureLog().warn("Read at " + offset, e);
       // The scrubber repairs a damaged batch. Meanwhile the epochs and the topic id must do.
       transitionTo(State.VERIFYING);
     }
@@ -447,7 +447,7 @@ final class Mirror implements LeaderObserver {
         leader.deleteRecordsBelow(startOffset);
       }
     } catch (SegmentRollingException e) {
-      log.afterRoll(this::wakeBroker); // the records are fetched again
+      log.rolls().afterRoll(this::wakeBroker); // the records are fetched again
     } catch (AppendRejectedException e) {
       if (!leader.isDraining() && log.failure() == null) {
         fail(

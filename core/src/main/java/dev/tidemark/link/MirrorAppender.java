@@ -40,7 +40,7 @@ final class MirrorAppender {
 
   boolean isReady() {
     // Followers that get no more than two responses behind stay in the ISR.
-    return !log.isRolling() && leader.highWatermark() >= previousEndOffset;
+    return !log.rolls().isRolling() && leader.highWatermark() >= previousEndOffset;
   }
 
   long fetchOffset() {
@@ -64,7 +64,7 @@ final class MirrorAppender {
     boolean isRereading = missedMarkers.wantedOffset() >= 0;
     long endOffset = log.logEndOffset();
     ByteBuffer batches =
-        SourceBatches.within(records, isRereading ? -1 : log.latestEpoch(), sourceEpoch);
+        SourceBatches.within(records, isRereading ? -1 : log.epochs().latestEpoch(), sourceEpoch);
     if (batches == null || gaps.isRefutedBy(first)) {
       return new MirrorProblem(
           MirrorProblem.Kind.SOURCE_UNAVAILABLE,

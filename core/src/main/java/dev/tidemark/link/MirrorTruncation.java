@@ -29,7 +29,7 @@ final class MirrorTruncation {
     boolean hasFailed(PartitionLog current) {
       return current.equals(log)
           && log.logEndOffset() == endOffset
-          && log.latestEpoch() == latestEpoch;
+          && log.epochs().latestEpoch() == latestEpoch;
     }
   }
 
@@ -59,7 +59,7 @@ final class MirrorTruncation {
     Probe.MIRROR_TRUNCATES.reached();
     context
         .truncations()
-        .put(log.id(), new Attempt(log, log.logEndOffset(), log.latestEpoch(), nowMs));
+        .put(log.id(), new Attempt(log, log.logEndOffset(), log.epochs().latestEpoch(), nowMs));
     truncate(replica, offset, context.epochs());
     return null;
   }
@@ -68,7 +68,7 @@ final class MirrorTruncation {
     try {
       return offset < log.compaction().horizon();
     } catch (IOException e) {
-      log.failureLog().warn("Reading the compaction horizon", e);
+      log.status().failureLog().warn("Reading the compaction horizon", e);
       return log.config().compact();
     }
   }

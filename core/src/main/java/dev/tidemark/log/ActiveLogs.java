@@ -126,7 +126,7 @@ public final class ActiveLogs {
    */
   public void add(PartitionLog log) {
     log.activity().track(this);
-    if (log.needsFlush() && log.activity().activate()) {
+    if (log.syncs().needsFlush() && log.activity().activate()) {
       active.add(log);
     }
     schedule(log, false);

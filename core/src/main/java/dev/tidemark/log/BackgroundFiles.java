@@ -124,7 +124,7 @@ final class BackgroundFiles {
       } catch (IOException e) {
         IOException unused = status.failed("roll", e);
       } catch (RuntimeException e) {
-        throw status.failedUnexpectedly("roll", e);
+        throw status.failUnexpectedly("roll", e);
       }
     }
   }
@@ -148,8 +148,7 @@ final class BackgroundFiles {
   }
 
   private void onBug(String operation, RuntimeException bug) {
-    LOG.error(
-        "The {} of {} failed", operation, log.id(), status.failedUnexpectedly(operation, bug));
+    LOG.error("The {} of {} failed", operation, log.id(), status.failUnexpectedly(operation, bug));
   }
 
   /**
@@ -162,7 +161,7 @@ final class BackgroundFiles {
     }
   }
 
-  /** See {@link PartitionLog#abandonRoll}. */
+  /** See {@link LogRolls#abandonRoll}. */
   void abandonRoll(Consumer<Runnable> later) {
     if (roll != null) {
       List<Runnable> waiters = List.copyOf(roll.waiters);
@@ -189,7 +188,7 @@ final class BackgroundFiles {
     } catch (IOException e) {
       IOException unused = status.failed("roll", e);
     } catch (RuntimeException e) {
-      throw status.failedUnexpectedly("roll", e);
+      throw status.failUnexpectedly("roll", e);
     }
   }
 

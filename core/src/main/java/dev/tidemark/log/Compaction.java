@@ -117,7 +117,7 @@ public final class Compaction {
 
   /**
    * Applies the result of a step. Replaced files are only renamed: see {@link
-   * PartitionLog#takeFilesToDelete}.
+   * LogFiles#takeFilesToDelete}.
    *
    * @return false if the log has changed, in which case the pass must be abandoned
    */
@@ -140,7 +140,7 @@ public final class Compaction {
     } catch (IOException e) {
       throw status.failedHalfway("compaction", e);
     } catch (RuntimeException e) {
-      throw status.failedUnexpectedly("compaction", e);
+      throw status.failUnexpectedly("compaction", e);
     }
   }
 

@@ -46,7 +46,7 @@ public final class CopySource {
     }
     long offset = replayed.logEndOffset;
     if (copy.logEndOffset() != offset || copy.sizeInBytes() > 0 || !copy.producers().isEmpty()) {
-      copy.truncateFullyAndStartAt(offset);
+      copy.truncation().truncateFullyAndStartAt(offset);
     }
     LogState target = copy.state();
     if (offset > 0 && !target.segments.active().exists()) {

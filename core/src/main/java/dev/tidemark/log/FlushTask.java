@@ -42,7 +42,7 @@ public final class FlushTask implements Background.Work<Boolean>, Reply<Boolean>
       if (flush.hasTruncation()) {
         status.onTruncationFailed();
       }
-      RuntimeException bug = status.failedUnexpectedly("flush", e);
+      RuntimeException bug = status.failUnexpectedly("flush", e);
       complete(bug);
       throw bug;
     }

@@ -50,7 +50,7 @@ public final class Journal {
     <T> void runWithFlushes(Background.Work<T> work, Reply<T> reply);
   }
 
-  /** Receives the result of {@link PartitionLog#syncInJournal}. */
+  /** Receives the result of {@link LogSyncs#syncInJournal}. */
   @FunctionalInterface
   public interface Listener {
     /** If {@code isDurable} is false, the log must be flushed instead. */

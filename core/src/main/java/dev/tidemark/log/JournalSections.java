@@ -106,7 +106,7 @@ final class JournalSections {
       return false;
     }
     try {
-      FlushTask task = log.flush();
+      FlushTask task = log.syncs().flush();
       // Even an empty task is queued, because a flush that is still running may have the records.
       Reply<Boolean> reply = Reply.whenDone(failure -> onFlushed(claim, task, failure));
       task.submit(() -> port.runWithFlushes(task, reply));

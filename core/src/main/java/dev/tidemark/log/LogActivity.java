@@ -116,8 +116,8 @@ final class LogActivity {
     boolean busy =
         open
             || state.changed
-            || log.isFlushing()
-            || log.needsFlush()
+            || log.syncs().isFlushing()
+            || log.syncs().needsFlush()
             || !state.filesToDelete.isEmpty();
     active = busy;
     return !busy;

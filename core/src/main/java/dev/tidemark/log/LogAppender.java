@@ -308,7 +308,7 @@ final class LogAppender {
 
   /**
    * A coordinator cannot wait within an append, so a served log's segment takes its records even if
-   * it is full; see {@link PartitionLog#awaitRoll}. Returns false if they cannot be stored there.
+   * it is full; see {@link LogRolls#awaitRoll}. Returns false if they cannot be stored there.
    */
   private boolean postponeRoll(int bytes, long last) throws IOException {
     Segment active = state.segments.active();

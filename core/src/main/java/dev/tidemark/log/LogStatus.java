@@ -12,14 +12,22 @@ import org.jspecify.annotations.Nullable;
  * Whether a log is open, failed or closed, and which operations it allows. Owned by the log's
  * shard.
  */
-final class LogStatus {
+public final class LogStatus {
+  /** Why a log has failed. */
+  private enum Cause {
+    DISK,
+    DAMAGE,
+    /** Damage that recovery would not detect when the log is reopened. */
+    HIDDEN_DAMAGE,
+    BUG
+  }
+
   private final PartitionLog log;
   private PartitionLog.@Nullable FailureListener listener;
   private @Nullable String failure;
-  private boolean damaged;
-  private boolean condemned;
+  private @Nullable Cause failedBy;
+  private @Nullable FailureLogLimiter failureLog;
   private boolean inconsistent;
-  private boolean failedByBug;
   private boolean failedInTruncation;
   private boolean closed;
 
@@ -27,7 +35,8 @@ final class LogStatus {
     this.log = log;
   }
 
-  void setListener(PartitionLog.FailureListener newListener) {
+  /** Sets the listener for the log's failures. */
+  public void onFailure(PartitionLog.FailureListener newListener) {
     listener = newListener;
   }
 
@@ -36,21 +45,36 @@ final class LogStatus {
     return failure;
   }
 
-  boolean isDamaged() {
-    return damaged;
+  /** The rate-limited logger for failed operations on the log. */
+  public FailureLogLimiter failureLog() {
+    if (failureLog == null) {
+      failureLog = new FailureLogLimiter(log.state());
+    }
+    return failureLog;
+  }
+
+  /** Whether the log has failed only because its disk is full, so that records can be deleted. */
+  public boolean isOutOfSpace() {
+    return failure != null && isScannable();
+  }
+
+  /** Whether the log's batches can be checked and compared, which a full disk does not prevent. */
+  public boolean isScannable() {
+    return allows(new Retention(log.state()));
+  }
+
+  /** Whether the log failed because its files are damaged or were changed externally. */
+  public boolean isDamaged() {
+    return failedBy == Cause.DAMAGE || isCondemned();
   }
 
   boolean isCondemned() {
-    return condemned;
+    return failedBy == Cause.HIDDEN_DAMAGE;
   }
 
   /** Fails the log because of damage that recovery would not detect when the log is reopened. */
   void condemn(String reason) {
-    if (!isClosedOrFailed()) {
-      damaged = true;
-      condemned = true;
-      fail(reason);
-    }
+    fail(Cause.HIDDEN_DAMAGE, reason);
   }
 
   boolean isClosedOrFailed() {
@@ -100,7 +124,7 @@ final class LogStatus {
     if (failure != null) {
       throw new AppendRejectedException(
           Errors.KAFKA_STORAGE_ERROR,
-          damaged
+          isDamaged()
               ? "The log %s rejects appends because its files are damaged: %s."
                   .formatted(log.id(), failure)
               : "The log %s rejects appends because its disk failed: %s. Free some space or repair the disk; the log is then opened again without a restart."
@@ -113,8 +137,9 @@ final class LogStatus {
     if (CorruptLogException.isLoss(cause) && !isClosedOrFailed()) {
       SegmentMarkers.onLoss(log.dir(), log.state().segments);
     }
-    damaged |= failure == null && cause instanceof CorruptLogException;
-    fail(operation + " failed, " + cause.getMessage());
+    fail(
+        cause instanceof CorruptLogException ? Cause.DAMAGE : Cause.DISK,
+        operation + " failed, " + cause.getMessage());
     return cause;
   }
 
@@ -130,15 +155,17 @@ final class LogStatus {
    * Fails the log because of a bug, and returns {@code cause}. The recorded reason omits the
    * exception's message, which may quote user data.
    */
-  RuntimeException failedUnexpectedly(String operation, RuntimeException cause) {
+  public RuntimeException failUnexpectedly(String operation, RuntimeException cause) {
     inconsistent = true;
-    failedByBug |= !isClosedOrFailed();
-    fail(operation + " failed with an internal error, " + cause.getClass().getSimpleName());
+    fail(
+        Cause.BUG,
+        operation + " failed with an internal error, " + cause.getClass().getSimpleName());
     return cause;
   }
 
-  boolean hasFailedUnexpectedly() {
-    return failedByBug;
+  /** Whether the failure is a bug, and so not a disk fault. */
+  public boolean hasFailedUnexpectedly() {
+    return failedBy == Cause.BUG;
   }
 
   /** Call before failing the log for a truncation that may not have reached the disk. */
@@ -146,15 +173,22 @@ final class LogStatus {
     failedInTruncation |= !isClosedOrFailed();
   }
 
-  boolean hasFailedInTruncation() {
-    return failedInTruncation;
+  /** Whether the failure interrupted a truncation, which reopening may then undo. */
+  public boolean hasFailedInTruncation() {
+    BackgroundFiles background = log.state().background;
+    return failedInTruncation || (background != null && background.hasInterruptedTruncation());
   }
 
   void fail(String reason) {
+    fail(Cause.DISK, reason);
+  }
+
+  private void fail(Cause cause, String reason) {
     if (isClosedOrFailed()) {
       return;
     }
     failure = reason;
+    failedBy = cause;
     if (listener != null) {
       listener.onFailed(log);
     }

@@ -1,8 +1,6 @@
 package dev.tidemark.log;
 
-import static java.util.Objects.requireNonNull;
 
-import dev.tidemark.env.Background;
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Directory;
 import dev.tidemark.log.common.AbortedTxn;
@@ -15,22 +13,16 @@ import dev.tidemark.log.common.LogId;
 import dev.tidemark.log.common.LogOffsetOutOfRangeException;
 import dev.tidemark.log.common.LogRead;
 import dev.tidemark.log.common.SegmentRollingException;
-import dev.tidemark.log.common.TimestampedOffset;
-import dev.tidemark.log.epoch.EpochEnd;
-import dev.tidemark.log.epoch.EpochStart;
 import dev.tidemark.log.file.FileNames;
 import dev.tidemark.log.file.NewLogDirectory;
 import dev.tidemark.log.manifest.LogEdit;
 import dev.tidemark.log.manifest.LogEditor;
 import dev.tidemark.log.producer.ProducerState;
 import dev.tidemark.log.segment.Segment;
-import dev.tidemark.log.segment.SegmentMarkers;
-import dev.tidemark.log.segment.TxnIndexChecksum;
 import dev.tidemark.protocol.batch.DecompressionBudget;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +44,6 @@ public final class PartitionLog implements AutoCloseable {
   private final LogActivity activity;
   private final LogStatus status;
   private @Nullable LogAppender appender;
-  private @Nullable FailureLogLimiter failureLog;
 
   private PartitionLog(LogState state) {
     this.state = state;
@@ -101,25 +92,6 @@ public final class PartitionLog implements AutoCloseable {
     return new PartitionLog(state);
   }
 
-  /**
-   * Writes the missing segment markers of a resumed log whose files were checked, and loads the
-   * sums of its transaction indexes, as {@link #open} does. Blocks.
-   */
-  public void markSegments(List<String> fileNames) {
-    TxnIndexChecksum.loadSums(state.dir, state.segments, fileNames);
-    SegmentMarkers.complete(state.dir, state.segments);
-  }
-
-  /** False for an {@link #empty} log until its directory is created. */
-  public boolean hasDirectory() {
-    return !(state.dir.dir instanceof NewLogDirectory newDir) || newDir.isCreated();
-  }
-
-  /** The input for {@link #resume}, or null if the log must be loaded from its files next time. */
-  public @Nullable LogSummary summary() {
-    return failure() == null ? LogSummary.of(state) : null;
-  }
-
   public LogId id() {
     return state.id;
   }
@@ -132,81 +104,59 @@ public final class PartitionLog implements AutoCloseable {
     return state.config;
   }
 
-  /** Moves rolls and segment renames off the shard, into these queues. */
-  public void useBackground(Background background) {
-    state.background = new BackgroundFiles(this, status, background);
-    state.background.commitManifest();
-  }
-
   public LogEditor manifest() {
     return state.manifest;
-  }
-
-  /** Brings a served log's manifest up to date in the background. */
-  public void saveManifest() {
-    try {
-      state.recordStart();
-    } catch (IOException e) {
-      failureLog().warn("Reading the manifest", e);
-    }
-    if (state.background != null) {
-      state.background.commitManifest();
-    }
-  }
-
-  /** Whether a roll is in progress in the background. */
-  public boolean isRolling() {
-    return state.background != null && state.background.isRolling();
-  }
-
-  /** Runs {@code action} in a later event, once the roll in progress has succeeded or failed. */
-  public void afterRoll(Runnable action) {
-    requireNonNull(state.background).afterRoll(action);
-  }
-
-  /**
-   * Call before a coordinator's work that may append, since that append does not roll. If the log
-   * is rolling, or starts to because the last such append has found the segment full, this returns
-   * true and runs {@code action} {@linkplain #afterRoll after the roll}.
-   */
-  public boolean awaitRoll(Runnable action) {
-    if (state.background != null) {
-      state.background.rollIfOverfilled();
-    }
-    if (isRolling()) {
-      afterRoll(action);
-    }
-    return isRolling();
-  }
-
-  /** Completes any roll in progress, which may block. Call before another thread gets the log. */
-  public void finishRoll() {
-    if (state.background != null) {
-      state.background.finishRoll();
-    }
-  }
-
-  /**
-   * Gives up any roll in progress without blocking, for a disk that may hang. The log must get no
-   * further append, and must be closed before it is reopened.
-   *
-   * @param later runs the callbacks that wait for the roll, in a later event
-   */
-  public void abandonRoll(Consumer<Runnable> later) {
-    if (state.background != null) {
-      state.background.abandonRoll(later);
-    }
-  }
-
-  /** Whether the files still have segments that retention or compaction has removed. */
-  public boolean hasPendingRenames() {
-    return state.dir.isPending();
   }
 
   public void updateConfig(LogConfig config) {
     state.config = config;
     appender = null; // the appender caches rules derived from the config
     activity.touch();
+  }
+
+  public LogStatus status() {
+    return status;
+  }
+
+  // --- the other operations, by job: stateless and created on demand, so that an idle log uses
+  // little heap ---
+
+  public LogRolls rolls() {
+    return new LogRolls(this);
+  }
+
+  public LogEpochs epochs() {
+    return new LogEpochs(this);
+  }
+
+  public LogSyncs syncs() {
+    return new LogSyncs(this);
+  }
+
+  public LogRetention retention() {
+    return new LogRetention(this);
+  }
+
+  public LogTruncation truncation() {
+    return new LogTruncation(this);
+  }
+
+  public LogLookups lookups() {
+    return new LogLookups(this);
+  }
+
+  public LogFiles files() {
+    return new LogFiles(this);
+  }
+
+  /** The operations that the scrubber runs on this log. */
+  public Scrubbing scrubbing() {
+    return new Scrubbing(state, status);
+  }
+
+  /** What is to be compacted in this log. */
+  public CompactionMarks compaction() {
+    return new CompactionMarks(state, activity, status);
   }
 
   // --- appending ---
@@ -227,7 +177,7 @@ public final class PartitionLog implements AutoCloseable {
     } catch (IOException e) {
       throw status.failed("append", e);
     } catch (RuntimeException e) {
-      throw failUnexpectedly("append", e);
+      throw status.failUnexpectedly("append", e);
     }
   }
 
@@ -250,7 +200,8 @@ public final class PartitionLog implements AutoCloseable {
   /**
    * Appends a validated batch, as {@link #append(ByteBuffer, int, AppendOrigin)} does.
    *
-   * @throws SegmentRollingException if the log {@linkplain #useBackground rolls in the background}
+   * @throws SegmentRollingException if the log {@linkplain LogFiles#useBackground rolls in the
+   *     background}
    */
   public AppendResult append(ClientBatch validated, int leaderEpoch)
       throws AppendRejectedException, IOException {
@@ -260,7 +211,7 @@ public final class PartitionLog implements AutoCloseable {
     } catch (IOException e) {
       throw status.failed("append", e);
     } catch (RuntimeException e) {
-      throw failUnexpectedly("append", e);
+      throw status.failUnexpectedly("append", e);
     }
   }
 
@@ -286,23 +237,23 @@ public final class PartitionLog implements AutoCloseable {
     } catch (IOException e) {
       throw status.failed("append", e);
     } catch (RuntimeException e) {
-      throw failUnexpectedly("append", e);
+      throw status.failUnexpectedly("append", e);
     }
   }
 
   private LogAppender appender() {
     if (appender == null) {
-      appender = new LogAppender(state, truncation());
+      appender = new LogAppender(state, new Truncation(state));
     }
     return appender;
   }
 
   private void requireWritable(boolean mayWait) throws AppendRejectedException {
     activity.touch();
-    if (mayWait && isRolling()) {
+    if (mayWait && rolls().isRolling()) {
       throw new SegmentRollingException(state.id);
     }
-    finishRoll();
+    rolls().finishRoll();
     status.requireWritable();
     if (state.flushes.isTruncationPending()) {
       throw new IllegalStateException(
@@ -310,14 +261,9 @@ public final class PartitionLog implements AutoCloseable {
     }
   }
 
-  private void requireOpen() throws IOException {
+  void requireOpen() throws IOException {
     activity.touch();
     status.requireOpen();
-  }
-
-  /** Sets the listener for this log's failures. */
-  public void onFailure(FailureListener listener) {
-    status.setListener(listener);
   }
 
   /** Receives a log's failures. */
@@ -327,43 +273,6 @@ public final class PartitionLog implements AutoCloseable {
 
     /** Called for a read error that does not fail the log. Must not modify the log. */
     void onReadFailed(PartitionLog log);
-  }
-
-  /**
-   * Fails the log after a bug has interrupted a change to it or to its replica, whose state may now
-   * be inconsistent. It is then reopened from its files. Returns {@code cause} for the caller to
-   * throw.
-   */
-  public RuntimeException failUnexpectedly(String operation, RuntimeException cause) {
-    return status.failedUnexpectedly(operation, cause);
-  }
-
-  /**
-   * Whether the {@link #failure} came from {@link #failUnexpectedly}, and so is not a disk fault.
-   */
-  public boolean hasFailedUnexpectedly() {
-    return status.hasFailedUnexpectedly();
-  }
-
-  /** Whether the {@link #failure} interrupted a truncation, which reopening may then undo. */
-  public boolean hasFailedInTruncation() {
-    return status.hasFailedInTruncation()
-        || (state.background != null && state.background.hasInterruptedTruncation());
-  }
-
-  /** Whether the log failed because its files are damaged or were changed externally. */
-  public boolean isDamaged() {
-    return status.isDamaged();
-  }
-
-  /** The rate-limited logger for failed operations on this log. */
-  public FailureLogLimiter failureLog() {
-    FailureLogLimiter limiter = failureLog;
-    if (limiter == null) {
-      limiter = new FailureLogLimiter(state);
-      failureLog = limiter;
-    }
-    return limiter;
   }
 
   boolean isClosedOrFailed() {
@@ -395,19 +304,6 @@ public final class PartitionLog implements AutoCloseable {
   }
 
   /**
-   * Throws if the first batch of a read at {@code startOffset} has a damaged base offset. Call
-   * before reading for a client that cannot detect such damage itself.
-   */
-  public void checkBaseOffset(long startOffset) throws IOException {
-    requireOpen();
-    try {
-      reader().checkBaseOffset(startOffset);
-    } catch (IOException e) {
-      throw status.readFailed(e);
-    }
-  }
-
-  /**
    * The log's state for a {@link Prefetch}. This counts as a use of the log, since a prefetch may
    * open the same files as a read.
    */
@@ -422,16 +318,6 @@ public final class PartitionLog implements AutoCloseable {
 
   LogView view() {
     return new LogView(state);
-  }
-
-  /** The size of the batches between two batch boundaries, not counting deleted ones. */
-  public long bytesBetween(long startOffset, long endOffsetExclusive) throws IOException {
-    requireOpen();
-    try {
-      return reader().bytesBelow(endOffsetExclusive) - reader().bytesBelow(startOffset);
-    } catch (IOException e) {
-      throw status.readFailed(e);
-    }
   }
 
   /**
@@ -450,19 +336,6 @@ public final class PartitionLog implements AutoCloseable {
     return state.lastStableOffset(highWatermark);
   }
 
-  /** The first record below the end offset with at least this timestamp, or null. */
-  public @Nullable TimestampedOffset offsetForTimestamp(long timestampMs, long endOffsetExclusive)
-      throws IOException {
-    requireOpen();
-    return reader().offsetForTimestamp(timestampMs, endOffsetExclusive);
-  }
-
-  /** The first record with the largest timestamp below the end offset (KIP-734), or null. */
-  public @Nullable TimestampedOffset maxTimestamp(long endOffsetExclusive) throws IOException {
-    requireOpen();
-    return reader().maxTimestamp(endOffsetExclusive);
-  }
-
   public long logStartOffset() {
     return state.logStartOffset;
   }
@@ -475,330 +348,13 @@ public final class PartitionLog implements AutoCloseable {
     return state.segments.sizeInBytes();
   }
 
-  /** The size without the active segment. */
-  public long closedBytes() {
-    return sizeInBytes() - state.segments.active().size();
-  }
-
-  public int segmentCount() {
-    return state.segments.count();
-  }
-
-  // --- epochs ---
-
-  /** The latest leader epoch, or -1. */
-  public int latestEpoch() {
-    return state.epochs.latest();
-  }
-
-  /** The end offset of a leader epoch; see {@link EpochEnd}. */
-  public EpochEnd endOffsetForEpoch(int epoch) {
-    return state.epochs.endOffsetFor(epoch, state.logStartOffset, state.logEndOffset);
-  }
-
-  /**
-   * Like {@link #endOffsetForEpoch}, but the result may be below the log start offset, for a
-   * follower that still has older records. It is too high for an epoch that has been dropped from
-   * the cache.
-   */
-  public EpochEnd trueEndOffsetForEpoch(int epoch) {
-    return state.epochs.trueEndOffsetFor(epoch, state.logEndOffset);
-  }
-
-  /** The leader epoch of the record at {@code offset}, or -1 if unknown. */
-  public int epochForOffset(long offset) {
-    return state.epochs.epochForOffset(offset);
-  }
-
-  /** The leader epochs from the log start offset on, ascending. */
-  public List<EpochStart> epochStarts() {
-    return state.epochs.startsFrom(state.logStartOffset);
-  }
-
-  /**
-   * Records after an election that {@code epoch} starts at the log end offset, even if no record
-   * follows (KAFKA-7415). The entry is written with the flush of the epoch's first records.
-   */
-  public void assignEpochStart(int epoch) {
-    state.epochs.assignAtEnd(epoch, state.logEndOffset);
-  }
-
   /** The log end offset when the log was last opened or truncated. */
   public long restoredEndOffset() {
     return state.restoredEndOffset;
   }
 
-  /** Undoes {@link #assignEpochStart} if no record has followed. */
-  public void removeEmptyEpoch() {
-    state.epochs.truncateFromEnd(state.logEndOffset);
-  }
-
-  // --- syncing ---
-
-  /** Everything below this offset survives a power loss, in a segment or in the journal. */
-  public long durableEndOffset() {
-    return state.flushes.durableEndOffset();
-  }
-
-  /** Everything below this offset is synced in the segments. At most the durable end offset. */
-  public long syncedEndOffset() {
-    return state.flushes.syncedEndOffset();
-  }
-
-  /**
-   * The offset at which recovery starts after an unclean shutdown, as in
-   * recovery-point-offset-checkpoint. At most the synced end offset, and often one less.
-   */
-  public long recoveryPoint() {
-    return state.flushes.recoveryPoint();
-  }
-
-  /** Whether flush.messages or flush.ms requires a flush, or a rolled segment is not synced. */
-  public boolean needsFlush() {
-    return state.flushes.isDue(state.config, state.clock.monotonicMs());
-  }
-
-  /** Whether a flush is in progress, in which case starting another seldom helps. */
-  public boolean isFlushing() {
-    return state.flushes.isInProgress();
-  }
-
-  /**
-   * Prepares a flush of everything appended so far. Unless the task is empty, the caller must run
-   * and complete it.
-   */
-  public FlushTask flush() throws IOException {
-    try {
-      LogFlush flush = state.flushes.prepare();
-      if (flush.isEmpty()) {
-        state.flushes.finish(flush, null);
-      }
-      return new FlushTask(state.flushes, status, flush);
-    } catch (IOException e) {
-      throw status.failed("flush", e);
-    } catch (RuntimeException e) {
-      throw failUnexpectedly("flush", e);
-    } finally {
-      activity.trackOpenFiles();
-    }
-  }
-
-  /**
-   * Starts to make everything appended so far durable in the {@link Journal}, and notifies {@code
-   * listener} in a later event. Returns false instead if the log must be flushed.
-   */
-  public boolean syncInJournal(Journal.Listener listener) {
-    JournaledAppends journaled = state.flushes.journaled();
-    return journaled != null && journaled.offer(listener);
-  }
-
-  /** Lets the log use the {@link Journal} even if its topic does not sync every record. */
-  public void expectSyncs() {
-    JournaledAppends journaled = state.flushes.journaled();
-    if (journaled != null) {
-      journaled.expectSyncs();
-    }
-  }
-
-  /** Flushes on the calling thread. Blocks. */
-  public void flushAndWait() throws IOException {
-    flush().runAndComplete();
-  }
-
-  /**
-   * Like {@link #flushAndWait}, but first rewrites the unsynced data, because the process that
-   * wrote it may have died after a failed sync. Blocks.
-   *
-   * @param syncedByReplay the offset up to which a replay of the journal has synced the log, or 0
-   */
-  public void rewriteAndWait(long syncedByReplay) throws IOException {
-    UnsyncedRewrite.run(state, syncedByReplay);
-    flushAndWait();
-  }
-
-  /** The operations that the scrubber runs on this log. */
-  public Scrubbing scrubbing() {
-    return new Scrubbing(state, status);
-  }
-
-  // --- deleting and truncating ---
-
-  /** What is to be compacted in this log. */
-  public CompactionMarks compaction() {
-    return new CompactionMarks(state, activity, status);
-  }
-
-  /**
-   * Deletes the segments that are past retention or below the log start offset, and returns their
-   * number. The files are only renamed: see {@link #takeFilesToDelete}. If the log {@linkplain
-   * #isRolling is rolling} afterwards, more may be due after the roll.
-   */
-  public int deleteOldSegments(long highWatermark) throws IOException {
-    return deleteSegments(highWatermark, true);
-  }
-
-  /** Like {@link #deleteOldSegments}, but never raises the log start offset. */
-  public int deleteSegmentsBelowStart(long endOffset) throws IOException {
-    return deleteSegments(endOffset, false);
-  }
-
-  /** Whether the oldest segment is past retention, and only its uncommitted records keep it. */
-  public boolean retentionAwaitsCommit(long highWatermark) throws IOException {
-    activity.touch();
-    return status.allows(retention()) && retention().awaitsCommit(highWatermark);
-  }
-
-  /** Whether the log has failed only because its disk is full, so that records can be deleted. */
-  public boolean isOutOfSpace() {
-    return failure() != null && isScannable();
-  }
-
-  /** Whether the log's batches can be checked and compared, which a full disk does not prevent. */
-  public boolean isScannable() {
-    return status.allows(retention());
-  }
-
-  private int deleteSegments(long highWatermark, boolean byPolicy) throws IOException {
-    if (!status.allows(retention()) || state.flushes.isTruncationPending() || isRolling()) {
-      return 0;
-    }
-    try {
-      return retention().deleteOld(highWatermark, byPolicy, status.failure() != null);
-    } catch (IOException e) {
-      throw status.failed("retention", e);
-    } catch (RuntimeException e) {
-      throw failUnexpectedly("retention", e);
-    } finally {
-      activity.trackOpenFiles();
-    }
-  }
-
-  // These three are stateless and created on demand, so that an idle partition uses little heap.
-  private Retention retention() {
-    return new Retention(state);
-  }
-
-  private LogReader reader() {
+  LogReader reader() {
     return new LogReader(state);
-  }
-
-  private Truncation truncation() {
-    return new Truncation(state);
-  }
-
-  /** Returns and clears the names of the files that await deletion. Any thread may delete them. */
-  public List<String> takeFilesToDelete() {
-    List<String> names = List.copyOf(state.filesToDelete);
-    state.filesToDelete = List.of();
-    return names;
-  }
-
-  /**
-   * Raises the log start offset, as DeleteRecords does. Ignores an offset that is not higher.
-   *
-   * @throws LogOffsetOutOfRangeException if {@code newStart} is above the high watermark
-   */
-  public void advanceLogStartOffset(long newStart, long highWatermark)
-      throws LogOffsetOutOfRangeException, IOException {
-    activity.touch();
-    try {
-      retention().advanceStart(newStart, highWatermark);
-    } catch (IOException e) {
-      throw status.failed("advancing the log start offset", e);
-    } catch (RuntimeException e) {
-      throw failUnexpectedly("advancing the log start offset", e);
-    }
-  }
-
-  /**
-   * Removes the records and leader epochs from {@code offset} on, including the whole batch that
-   * contains that offset. Blocks until the truncation is durable. The caller must first lower the
-   * checkpointed recovery point to the {@linkplain #lowestEndDuringTruncation new end}.
-   */
-  public void truncateTo(long offset) throws IOException {
-    boolean removesRecords = offset < state.logEndOffset;
-    if (removesRecords) {
-      finishRoll();
-    }
-    runTruncation(offset, () -> truncation().truncateTo(offset, null));
-    if (removesRecords) {
-      flushAndWait();
-    }
-  }
-
-  /**
-   * The lowest offset at which the files may end during and after a truncation to {@code offset}.
-   * It is lower than that inside a batch and after a compaction gap, and 0 if the log is emptied. A
-   * failure counts as one of the truncation.
-   */
-  public long lowestEndDuringTruncation(long offset) throws IOException {
-    long[] endOffset = {offset};
-    runTruncation(offset, () -> endOffset[0] = truncation().lowestEndOffset(offset));
-    return endOffset[0];
-  }
-
-  /** Empties the log and restarts it at {@code offset}. Blocks until that is durable. */
-  public void truncateFullyAndStartAt(long offset) throws IOException {
-    truncateFullyAndStartAtAsync(offset).runAndComplete();
-  }
-
-  /**
-   * Like {@link #truncateTo}, but without waiting for the sync. The log is shorter immediately, but
-   * accepts appends only after the returned task has completed.
-   */
-  public FlushTask truncateToAsync(long offset, @Nullable PreparedTruncation prepared)
-      throws IOException {
-    finishRoll();
-    runTruncation(
-        lowestEndDuringTruncation(offset), () -> truncation().truncateTo(offset, prepared));
-    return flush();
-  }
-
-  /** Like {@link #truncateFullyAndStartAt}, but asynchronous as {@link #truncateToAsync} is. */
-  public FlushTask truncateFullyAndStartAtAsync(long offset) throws IOException {
-    finishRoll();
-    runTruncation(0, () -> truncation().truncateFullyAndStartAt(offset));
-    return flush();
-  }
-
-  /** While the step runs, the files end at or above {@code lowestEndOffset}. */
-  private void runTruncation(long lowestEndOffset, LogFlush.TruncationStep step)
-      throws IOException {
-    activity.touch();
-    if (state.hasUnfinishedRoll) { // the unlisted segment would follow a gap
-      throw new IOException(state.id + " cannot be truncated until it is reopened: " + failure());
-    }
-    boolean isDone = false;
-    try {
-      step.run();
-      isDone = true;
-    } catch (IOException e) {
-      scrubbing().condemnIfDamaged(e);
-      status.onTruncationFailed();
-      throw status.failedHalfway("truncation", e);
-    } catch (RuntimeException e) {
-      status.onTruncationFailed();
-      throw failUnexpectedly("truncation", e);
-    } finally {
-      if (!isDone) { // after the failure listener, which needs the end that others rely on
-        state.flushes.onTruncationFailed(lowestEndOffset);
-      }
-    }
-  }
-
-  /** Rolls a new segment, unless the active one is empty. */
-  public void roll() throws IOException {
-    activity.touch();
-    finishRoll();
-    if (state.segments.active().size() > 0) {
-      try {
-        state.roll(state.logEndOffset);
-      } catch (IOException e) {
-        throw status.failed("roll", e);
-      } catch (RuntimeException e) {
-        throw failUnexpectedly("roll", e);
-      }
-    }
   }
 
   // --- producers ---
@@ -832,24 +388,8 @@ public final class PartitionLog implements AutoCloseable {
     return activity;
   }
 
-  /** Closes the files that were not used since the previous call. They are reopened on demand. */
-  public void releaseIdleFiles() throws IOException {
-    try {
-      activity.releaseIdleFiles();
-    } catch (IOException e) {
-      throw status.failed("closing idle files", e);
-    }
-  }
-
   void releaseAppender() {
     appender = null;
-  }
-
-  /** Returns whether the log's checkpoint entry has changed since the previous call. */
-  public boolean takeChanged() {
-    boolean was = state.changed;
-    state.changed = false;
-    return was;
   }
 
   /**
@@ -860,7 +400,7 @@ public final class PartitionLog implements AutoCloseable {
    *     write a clean shutdown marker
    */
   public void close(boolean clean) throws IOException {
-    finishRoll();
+    rolls().finishRoll();
     try {
       if (state.background != null) {
         state.background.discardAbandonedRoll();
@@ -868,21 +408,6 @@ public final class PartitionLog implements AutoCloseable {
     } finally {
       new LogClosing(state, status).close(clean);
     }
-  }
-
-  /**
-   * The first half of a clean close: writes in-memory state to files. Returns false if nothing
-   * needs a sync. Blocks while a flush runs on another thread.
-   *
-   * @throws IOException also if the log has failed
-   */
-  public boolean writeOut() throws IOException {
-    return new LogClosing(state, status).writeOut();
-  }
-
-  /** Closes the log after {@link #writeOut} and a sync of everything in its directory. */
-  public void closeSynced() throws IOException {
-    new LogClosing(state, status).closeSynced();
   }
 
   /** Closes the log cleanly. */

@@ -26,7 +26,7 @@ final class ProducerEviction {
           log.evictProducers(keep, idleSinceMs);
         }
       } catch (IOException e) {
-        log.failureLog().warn("Recording the evicted producers", e);
+        log.status().failureLog().warn("Recording the evicted producers", e);
       }
       evicted += before - log.producers().count();
     }

@@ -50,7 +50,7 @@ public final class TailCopy {
   private boolean hasData;
 
   /**
-   * Prepares a copy of the batches that {@link PartitionLog#truncateTo} would remove.
+   * Prepares a copy of the batches that {@link LogTruncation#truncateTo} would remove.
    *
    * @param offset the truncation offset
    * @param leaderEpoch the epoch of the leader that causes the truncation
@@ -92,7 +92,7 @@ public final class TailCopy {
       return null;
     }
     try {
-      bytesLeft = log.bytesBetween(nextOffset, log.logEndOffset());
+      bytesLeft = log.lookups().bytesBetween(nextOffset, log.logEndOffset());
       LogRead read = log.read(nextOffset, PART_BYTES, true, log.logEndOffset());
       nextOffset = read.nextOffset();
       return read.slice(); // null if only an offset gap remains

@@ -98,7 +98,7 @@ final class Truncation {
     }
   }
 
-  /** See {@link PartitionLog#lowestEndDuringTruncation}. */
+  /** See {@link LogTruncation#lowestEndDuringTruncation}. */
   long lowestEndOffset(long offset) throws IOException {
     if (offset >= state.logEndOffset) {
       return offset;

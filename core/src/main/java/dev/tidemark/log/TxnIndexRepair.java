@@ -82,7 +82,7 @@ final class TxnIndexRepair {
       } catch (IOException e) {
         onFailed(rebuild, e);
       } catch (RuntimeException e) {
-        throw log.failUnexpectedly("reindexing", e);
+        throw log.status().failUnexpectedly("reindexing", e);
       }
     }
     start();

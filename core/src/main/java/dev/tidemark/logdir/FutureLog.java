@@ -63,7 +63,7 @@ public final class FutureLog {
   }
 
   public void flush() throws IOException {
-    log.flushAndWait();
+    log.syncs().flushAndWait();
   }
 
   /** Copies the rest of a source that is no longer written to, and closes the copy cleanly. */

@@ -67,9 +67,9 @@ public final class LogCloser {
   }
 
   private static boolean writeOut(PartitionLog log) throws IOException {
-    boolean needsSync = log.writeOut();
+    boolean needsSync = log.files().writeOut();
     if (!needsSync) {
-      log.closeSynced();
+      log.files().closeSynced();
     }
     return needsSync;
   }
@@ -99,7 +99,7 @@ public final class LogCloser {
         logs,
         log -> {
           if (synced) {
-            log.closeSynced();
+            log.files().closeSynced();
           } else {
             log.close(true);
           }

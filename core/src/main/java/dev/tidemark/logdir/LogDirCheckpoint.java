@@ -106,7 +106,7 @@ public final class LogDirCheckpoint {
       PartitionLog log = replica.log();
       return new Entry(
           log.id(),
-          log.recoveryPoint(),
+          log.syncs().recoveryPoint(),
           log.logStartOffset(),
           replica.highWatermark(),
           summary,

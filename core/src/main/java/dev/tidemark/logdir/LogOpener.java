@@ -176,7 +176,7 @@ public final class LogOpener {
                 assigned, pending.directory(), summary, pending.options().cleanShutdown(), clock);
         if (resumed.log() != null) {
           resumed.log().manifest().loadFrom(names); // so that the shard need not
-          resumed.log().markSegments(names);
+          resumed.log().files().markSegments(names);
           syncIfRequired(resumed.log(), pending.syncedByReplay());
         }
         return resumed;
@@ -258,13 +258,13 @@ public final class LogOpener {
    * If the topic syncs before acknowledging, also syncs what the previous process left unsynced.
    */
   private static void syncIfRequired(PartitionLog log, long syncedByReplay) throws IOException {
-    if (!log.config().syncBeforeAck() || log.syncedEndOffset() == log.logEndOffset()) {
+    if (!log.config().syncBeforeAck() || log.syncs().syncedEndOffset() == log.logEndOffset()) {
       return;
     }
     try {
-      log.rewriteAndWait(syncedByReplay);
-      log.releaseIdleFiles();
-      log.releaseIdleFiles();
+      log.syncs().rewriteAndWait(syncedByReplay);
+      log.files().releaseIdleFiles();
+      log.files().releaseIdleFiles();
     } catch (IOException e) {
       log.close(false);
       throw e;

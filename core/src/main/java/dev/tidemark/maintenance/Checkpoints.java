@@ -130,7 +130,7 @@ public final class Checkpoints {
    * not exist yet is left out, or it would be reported as lost after a kill.
    */
   private static boolean isIn(LogDirectory logDir, PartitionLog log) {
-    return log.hasDirectory() && logDir.holds(log.id());
+    return log.files().hasDirectory() && logDir.holds(log.id());
   }
 
   /**
@@ -144,7 +144,7 @@ public final class Checkpoints {
 
   private LogDirCheckpoint.Entry entry(HostedReplica partition) {
     visits++;
-    return LogDirCheckpoint.Entry.of(partition, partition.log().summary());
+    return LogDirCheckpoint.Entry.of(partition, partition.log().files().summary());
   }
 
   private List<LogId> allIds() {

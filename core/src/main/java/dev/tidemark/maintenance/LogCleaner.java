@@ -272,7 +272,7 @@ public final class LogCleaner {
 
   /** A mark is applied even if the policy has changed since, or the replicas would differ. */
   private static boolean mayBeCompacted(PartitionLog log) {
-    return (log.config().compact() && log.segmentCount() > 1)
+    return (log.config().compact() && log.files().segmentCount() > 1)
         || !log.manifest().loaded().compaction().isApplied(log.logStartOffset());
   }
 
@@ -423,7 +423,7 @@ public final class LogCleaner {
       quarantine(log.id(), e);
       abortPass(cleaner, 0);
     } catch (RuntimeException e) {
-      throw log.failUnexpectedly("compaction", e);
+      throw log.status().failUnexpectedly("compaction", e);
     }
     return false;
   }

@@ -105,7 +105,7 @@ public final class Maintenance {
     }
     isDiskFull = false;
     if (!partitions.mayServe()) {
-      partitions.visitReplicas(replica -> isDiskFull |= replica.log().isOutOfSpace());
+      partitions.visitReplicas(replica -> isDiskFull |= replica.log().status().isOutOfSpace());
     }
     forEachActive(
         this::applyRetention,
@@ -142,8 +142,8 @@ public final class Maintenance {
     }
     // A leader without its lease may have outdated configs, but the controller may need the space.
     ReplicaRetention.apply(partition, partitions.mayServe() || isDiskFull);
-    if (partition.log().isRolling()) {
-      partition.log().afterRoll(() -> applyRetention(partition));
+    if (partition.log().rolls().isRolling()) {
+      partition.log().rolls().afterRoll(() -> applyRetention(partition));
     }
   }
 
@@ -184,8 +184,8 @@ public final class Maintenance {
   private void markIfChanged(PartitionReplica partition) {
     HostedReplica replica = partitions.replicaOf(partition.log());
     boolean moved = replica != null && replica.takeHighWatermarkMoved();
-    if (partition.log().takeChanged() || moved) {
-      partition.log().saveManifest();
+    if (partition.log().files().takeChanged() || moved) {
+      partition.log().files().saveManifest();
       partitions.markChanged(partition.log().id());
     }
   }
@@ -215,7 +215,7 @@ public final class Maintenance {
     int[] due = {0};
     forEachActive(
         partition -> {
-          if (partition.log().needsFlush() && due[0]++ < MAX_FLUSHES_PER_ROUND) {
+          if (partition.log().syncs().needsFlush() && due[0]++ < MAX_FLUSHES_PER_ROUND) {
             partition.startSync();
           }
         },

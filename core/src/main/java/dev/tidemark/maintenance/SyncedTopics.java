@@ -41,7 +41,7 @@ public final class SyncedTopics implements MetadataListener {
 
   private record Backlog(PartitionLog log, long endOffset) {
     boolean isSynced() {
-      return log.durableEndOffset() >= Math.min(endOffset, log.logEndOffset());
+      return log.syncs().durableEndOffset() >= Math.min(endOffset, log.logEndOffset());
     }
   }
 

@@ -25,7 +25,9 @@ public record LeaderlessLog(List<EpochStart> epochs, int seenEpoch, long seenEnd
     }
     long endOffset = replica.log().logEndOffset();
     List<EpochStart> all =
-        replica.log().epochStarts().stream().filter(one -> one.startOffset() < endOffset).toList();
+        replica.log().epochs().epochStarts().stream()
+            .filter(one -> one.startOffset() < endOffset)
+            .toList();
     List<EpochStart> last = all.subList(Math.max(0, all.size() - MAX_EPOCHS), all.size());
     SeenLeader seen = follower.seenLeader();
     return seen == null

@@ -77,7 +77,7 @@ final class HostedOffsetsPartitions implements OffsetsPartitions {
   @Override
   public boolean awaitRoll(TopicPartition partition, Runnable action) {
     PartitionLeader leader = find(partition);
-    return leader != null && leader.log().awaitRoll(action);
+    return leader != null && leader.log().rolls().awaitRoll(action);
   }
 
   @Override

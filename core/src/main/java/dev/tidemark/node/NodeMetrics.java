@@ -167,7 +167,7 @@ public final class NodeMetrics {
     List<String> labels =
         List.of("topic", log.id().topic(), "partition", String.valueOf(log.id().partition()));
     visitor.gauge("kafka_log_log_size", labels, log.sizeInBytes());
-    visitor.gauge("kafka_log_log_numlogsegments", labels, log.segmentCount());
+    visitor.gauge("kafka_log_log_numlogsegments", labels, log.files().segmentCount());
     visitor.gauge("kafka_log_log_logstartoffset", labels, log.logStartOffset());
     visitor.gauge("kafka_log_log_logendoffset", labels, log.logEndOffset());
     PartitionLeader leader = replica.leader();

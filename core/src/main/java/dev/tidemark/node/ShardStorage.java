@@ -249,7 +249,7 @@ final class ShardStorage {
     partitions.forEach(PartitionReplica::stop);
     partitions.forEachReplica( // also those that an exception has left without a role
         replica -> {
-          replica.log().finishRoll();
+          replica.log().rolls().finishRoll();
           open.add(replica.log());
         });
     CleanShutdown shutdown =

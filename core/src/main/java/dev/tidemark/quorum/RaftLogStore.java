@@ -81,7 +81,7 @@ final class RaftLogStore implements RaftLog {
     RecoveredLog recovered = RecoveredLog.open(dir, known, advice, clock);
     PartitionLog log = recovered.log();
     try {
-      log.flushAndWait(); // a killed process may have left records in the page cache
+      log.syncs().flushAndWait(); // a killed process may have left records in the page cache
       dir.sync(); // its last vote may be unsynced too
       RaftLogStore opened = new RaftLogStore(dir, recovered, clock);
       opened.unsyncedMarker.delete();
@@ -97,7 +97,7 @@ final class RaftLogStore implements RaftLog {
   }
 
   RecoveredLog.Known reopenState() {
-    return new RecoveredLog.Known(log.recoveryPoint(), committed.offset());
+    return new RecoveredLog.Known(log.syncs().recoveryPoint(), committed.offset());
   }
 
   /** A lower bound of the high watermark. Above the end offset if the log has lost records. */
@@ -169,7 +169,7 @@ final class RaftLogStore implements RaftLog {
         unsyncedMarker.write(log.logEndOffset());
       }
       AppendResult result = log.appendReplicated(batches);
-      syncTimer.measure(1, log::flushAndWait);
+      syncTimer.measure(1, log.syncs()::flushAndWait);
       if (result.baseOffset() < 0) {
         throw new CorruptRecordException("The leader sent no complete batch of epoch " + epoch);
       }
@@ -227,7 +227,7 @@ final class RaftLogStore implements RaftLog {
     if (log.logEndOffset() < committed.offset()) {
       throw new ShortenedLogGuard.ElectedException();
     }
-    log.assignEpochStart(epoch);
+    log.epochs().assignEpochStart(epoch);
   }
 
   @Override
@@ -240,15 +240,15 @@ final class RaftLogStore implements RaftLog {
   }
 
   private void flushIfNeeded() throws IOException {
-    if (log.syncedEndOffset() < log.logEndOffset()) {
-      syncTimer.measure(1, log::flushAndWait);
+    if (log.syncs().syncedEndOffset() < log.logEndOffset()) {
+      syncTimer.measure(1, log.syncs()::flushAndWait);
       storeCommitted();
     }
   }
 
   /** The only voter of a quorum raises its high watermark before it syncs. */
   private void storeCommitted() {
-    committed.advanceTo(Math.min(highWatermark, log.syncedEndOffset()));
+    committed.advanceTo(Math.min(highWatermark, log.syncs().syncedEndOffset()));
   }
 
   // --- reading ---
@@ -257,7 +257,7 @@ final class RaftLogStore implements RaftLog {
   public LogFetchInfo read(long startOffset, Isolation isolation, int maxBytes) {
     long end = isolation == Isolation.COMMITTED ? highWatermark : log.logEndOffset();
     try {
-      log.checkBaseOffset(startOffset);
+      log.lookups().checkBaseOffset(startOffset);
       LogRead read = log.read(startOffset, Math.min(maxBytes, MAX_READ_BYTES), true, end);
       MemoryRecords records =
           read.slice() == null
@@ -290,13 +290,13 @@ final class RaftLogStore implements RaftLog {
 
   @Override
   public int lastFetchedEpoch() {
-    int latest = log.latestEpoch();
+    int latest = log.epochs().latestEpoch();
     return latest >= 0 ? latest : latestSnapshotId().map(OffsetAndEpoch::epoch).orElse(0);
   }
 
   @Override
   public OffsetAndEpoch endOffsetForEpoch(int epoch) {
-    EpochEnd end = log.endOffsetForEpoch(epoch);
+    EpochEnd end = log.epochs().endOffsetForEpoch(epoch);
     if (end.isUndefined()) {
       return new OffsetAndEpoch(log.logEndOffset(), lastFetchedEpoch());
     }
@@ -343,7 +343,7 @@ final class RaftLogStore implements RaftLog {
     requireKeepsCommitted(offset);
     Probe.QUORUM_TRUNCATES.reached();
     try {
-      log.truncateTo(offset);
+      log.truncation().truncateTo(offset);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -356,7 +356,7 @@ final class RaftLogStore implements RaftLog {
       return false;
     }
     SnapshotId latest = snapshots.last();
-    int epoch = Math.max(log.latestEpoch(), 0);
+    int epoch = Math.max(log.epochs().latestEpoch(), 0);
     boolean isAhead =
         latest.epoch() > epoch
             || (latest.epoch() == epoch && latest.endOffset() > log.logEndOffset());
@@ -364,7 +364,7 @@ final class RaftLogStore implements RaftLog {
       return false;
     }
     try {
-      log.truncateFullyAndStartAt(latest.endOffset());
+      log.truncation().truncateFullyAndStartAt(latest.endOffset());
       highWatermark = latest.endOffset();
       deleteSnapshotsBelow(latest);
       deleteFiles();
@@ -390,11 +390,11 @@ final class RaftLogStore implements RaftLog {
       return false;
     }
     try {
-      log.roll(); // only whole segments are deleted
-      log.flushAndWait();
+      log.rolls().roll(); // only whole segments are deleted
+      log.syncs().flushAndWait();
       deleteSnapshotsBelow(kept);
-      log.advanceLogStartOffset(kept.endOffset(), highWatermark);
-      int unused = log.deleteOldSegments(highWatermark);
+      log.retention().advanceLogStartOffset(kept.endOffset(), highWatermark);
+      int unused = log.retention().deleteOldSegments(highWatermark);
       deleteFiles();
     } catch (LogOffsetOutOfRangeException e) {
       throw new IllegalStateException(e);
@@ -405,7 +405,7 @@ final class RaftLogStore implements RaftLog {
   }
 
   private void deleteFiles() throws IOException {
-    for (String name : log.takeFilesToDelete()) {
+    for (String name : log.files().takeFilesToDelete()) {
       dir.delete(name);
     }
     dir.sync();

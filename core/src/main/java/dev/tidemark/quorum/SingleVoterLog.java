@@ -180,7 +180,9 @@ public final class SingleVoterLog implements MetadataLog {
   }
 
   private void becomeLeader(PartitionLog to) throws IOException {
-    epoch = Math.max(QuorumStateFile.readEpoch(dir), Math.max(to.latestEpoch(), snapshotEpoch)) + 1;
+    epoch =
+        Math.max(QuorumStateFile.readEpoch(dir), Math.max(to.epochs().latestEpoch(), snapshotEpoch))
+            + 1;
     QuorumStateFile.write(dir, new QuorumStateFile.Content(nodeId, epoch, nodeId, directoryId));
     long nowMs = clock.wallMs();
     try {
@@ -191,7 +193,7 @@ public final class SingleVoterLog implements MetadataLog {
               nodeId, voters == null ? directoryId : null, to.logEndOffset(), epoch, nowMs);
       bytesSinceSnapshot += change.remaining();
       to.append(change, epoch, AppendOrigin.METADATA);
-      to.flushAndWait();
+      to.syncs().flushAndWait();
       voters = List.of(nodeId);
       recordAppend(nowMs);
     } catch (AppendRejectedException e) {
@@ -219,7 +221,7 @@ public final class SingleVoterLog implements MetadataLog {
     failedAtMs = clock.monotonicMs();
     current.close(false);
     PartitionLog opened = open().log();
-    opened.truncateTo(committedEndOffset);
+    opened.truncation().truncateTo(committedEndOffset);
     becomeLeader(opened);
     failure = null;
     LOG.warn("The metadata log accepts writes again, in epoch {}", epoch);
@@ -242,7 +244,7 @@ public final class SingleVoterLog implements MetadataLog {
       ByteBuffer encoded = MetadataBatches.encode(records, baseOffset, epoch, nowMs);
       int bytes = encoded.remaining();
       AppendResult result = to.append(encoded, epoch, AppendOrigin.METADATA);
-      to.flushAndWait();
+      to.syncs().flushAndWait();
       metrics.onCommit(records.size(), startMs, clock.monotonicMs());
       bytesSinceSnapshot += bytes;
       recordAppend(nowMs);
@@ -296,7 +298,7 @@ public final class SingleVoterLog implements MetadataLog {
     }
     nextSnapshotTryMs = clock.monotonicMs() + SNAPSHOT_BACKOFF_MS;
     long endOffset = current.logEndOffset();
-    SnapshotId id = new SnapshotId(endOffset, current.epochForOffset(endOffset - 1));
+    SnapshotId id = new SnapshotId(endOffset, current.epochs().epochForOffset(endOffset - 1));
     try (SnapshotFile file =
         new SnapshotFile(dir, id, nodeId, directoryId, lastAppendMs, clock.wallMs())) {
       content.accept(file);
@@ -319,18 +321,18 @@ public final class SingleVoterLog implements MetadataLog {
    * snapshots cover.
    */
   private void cleanLog(PartitionLog current) throws IOException {
-    current.roll();
-    current.flushAndWait();
+    current.rolls().roll();
+    current.syncs().flushAndWait();
     long newStartOffset = snapshots.deleteOld();
     if (newStartOffset > current.logStartOffset()) {
       try {
-        current.advanceLogStartOffset(newStartOffset, current.logEndOffset());
+        current.retention().advanceLogStartOffset(newStartOffset, current.logEndOffset());
       } catch (LogOffsetOutOfRangeException e) {
         throw new IOException(e);
       }
     }
-    int unused = current.deleteOldSegments(current.logEndOffset());
-    for (String name : current.takeFilesToDelete()) {
+    int unused = current.retention().deleteOldSegments(current.logEndOffset());
+    for (String name : current.files().takeFilesToDelete()) {
       dir.delete(name);
     }
     dir.sync();

@@ -36,9 +36,9 @@ public record AnnouncedRange(List<EpochStart> epochs, long endOffset) {
     if (fetch.lastFetchedEpoch() == leader.leaderEpoch()) {
       return new AnnouncedRange(List.of(), read.nextOffset());
     }
-    int firstEpoch = leader.log().epochForOffset(fetch.fetchOffset());
+    int firstEpoch = leader.log().epochs().epochForOffset(fetch.fetchOffset());
     return new AnnouncedRange(
-        leader.log().epochStarts().stream()
+        leader.log().epochs().epochStarts().stream()
             .filter(one -> one.epoch() >= firstEpoch && one.startOffset() < read.nextOffset())
             .toList(),
         read.nextOffset());

@@ -32,7 +32,7 @@ final class Divergence {
       throw outOfRange(log, fetchOffset);
     }
     if (lastFetchedEpoch < 0 && fetchOffset > log.logStartOffset() && mayRestart(leader, fetch)) {
-      return new EpochEnd(Math.max(0, log.latestEpoch()), log.logStartOffset());
+      return new EpochEnd(Math.max(0, log.epochs().latestEpoch()), log.logStartOffset());
     }
     EpochEnd end = ofAnyOffset(leader, fetchOffset, lastFetchedEpoch);
     if (end == null && fetchOffset > log.logEndOffset()) {
@@ -67,10 +67,11 @@ final class Divergence {
    */
   static EpochEnd endOf(PartitionLeader leader, int epoch) {
     PartitionLog log = leader.log();
-    if (!leader.link().isMirror() || epoch <= log.latestEpoch()) {
-      return log.trueEndOffsetForEpoch(epoch);
+    if (!leader.link().isMirror() || epoch <= log.epochs().latestEpoch()) {
+      return log.epochs().trueEndOffsetForEpoch(epoch);
     }
-    return new EpochEnd(log.latestEpoch() < 0 ? epoch : log.latestEpoch(), log.logEndOffset());
+    return new EpochEnd(
+        log.epochs().latestEpoch() < 0 ? epoch : log.epochs().latestEpoch(), log.logEndOffset());
   }
 
   private static LogOffsetOutOfRangeException outOfRange(PartitionLog log, long offset) {
@@ -86,7 +87,7 @@ final class Divergence {
    */
   static long truncationOffset(PartitionLog log, EpochEnd leaderEpochEnd) {
     long truncateTo = Math.min(leaderEpochEnd.endOffsetExclusive(), log.logEndOffset());
-    EpochEnd own = log.trueEndOffsetForEpoch(leaderEpochEnd.epoch());
+    EpochEnd own = log.epochs().trueEndOffsetForEpoch(leaderEpochEnd.epoch());
     return own.isUndefined() ? truncateTo : Math.min(truncateTo, own.endOffsetExclusive());
   }
 }

@@ -40,7 +40,7 @@ final class FollowerReads {
       PurgeNotice notice = purgeNotice(fetch);
       CompactionNotice compaction = leader.compaction().noticeFor(fetch);
       if (mayBeEmpty(fetch) && (fetch.maxBytes() > 0 || fetch.atLeastOneBatch())) {
-        leader.log().checkBaseOffset(fetch.fetchOffset());
+        leader.log().lookups().checkBaseOffset(fetch.fetchOffset());
       }
       LogRead read =
           leader.log().read(fetch.fetchOffset(), fetch.maxBytes(), fetch.atLeastOneBatch(), end);

@@ -121,7 +121,9 @@ final class FollowerTruncation {
   void truncateDiverged(long offset) throws IOException {
     PartitionLog log = follower.log();
     boolean mayLackRecords =
-        (offset < follower.highWatermark() && log.config().compact() && log.segmentCount() > 1)
+        (offset < follower.highWatermark()
+                && log.config().compact()
+                && log.files().segmentCount() > 1)
             || offset < log.compaction().horizon();
     boolean keepsTail = !isUncommittedCopy(offset) && !isEmptyWithoutEpochs(log);
     if (mayLackRecords && log.logStartOffset() < offset && offset < log.logEndOffset()) {
@@ -133,7 +135,7 @@ final class FollowerTruncation {
 
   /** Such a log loses nothing when its leader restarts it at a lower offset. */
   private static boolean isEmptyWithoutEpochs(PartitionLog log) {
-    return log.latestEpoch() < 0 && log.logStartOffset() == log.logEndOffset();
+    return log.epochs().latestEpoch() < 0 && log.logStartOffset() == log.logEndOffset();
   }
 
   /**
@@ -147,7 +149,7 @@ final class FollowerTruncation {
     return follower.link().isMirror()
         && first >= Math.max(follower.highWatermark(), log.restoredEndOffset())
         && (first >= log.logEndOffset()
-            || log.epochForOffset(first) >= follower.link().firstEpoch());
+            || log.epochs().epochForOffset(first) >= follower.link().firstEpoch());
   }
 
   private void truncateTo(long offset, long endOffset, boolean keepsTail) throws IOException {
@@ -165,7 +167,7 @@ final class FollowerTruncation {
           follower.leaderEpoch());
     }
     if (offset >= log.logEndOffset()) {
-      log.truncateTo(offset); // removes only epochs, which no checkpoint records
+      log.truncation().truncateTo(offset); // removes only epochs, which no checkpoint records
       return;
     }
     follower.awaitTruncation();
@@ -209,7 +211,10 @@ final class FollowerTruncation {
         log.logEndOffset(),
         leaderStartOffset);
     // The log briefly has no segment at all, so the checkpoint must not claim any offset.
-    afterLowering(leaderStartOffset, 0, () -> log.truncateFullyAndStartAtAsync(leaderStartOffset));
+    afterLowering(
+        leaderStartOffset,
+        0,
+        () -> log.truncation().truncateFullyAndStartAtAsync(leaderStartOffset));
   }
 
   /** Empties the log on a full disk. The records from {@code offset} on are listed as lost. */
@@ -271,7 +276,7 @@ final class FollowerTruncation {
 
   /** Syncs the log first, so that the remaining records are durable whenever the truncation is. */
   private void truncateOnceSynced(long offset) {
-    if (follower.log().syncedEndOffset() < follower.log().logEndOffset()) {
+    if (follower.log().syncs().syncedEndOffset() < follower.log().logEndOffset()) {
       follower.startFlush();
       return;
     }
@@ -290,7 +295,7 @@ final class FollowerTruncation {
       throws IOException {
     PartitionLog log = follower.log();
     long endBefore = log.logEndOffset();
-    FlushTask sync = log.truncateToAsync(offset, prepared);
+    FlushTask sync = log.truncation().truncateToAsync(offset, prepared);
     if (log.logEndOffset() < endBefore) {
       follower
           .events()
@@ -307,8 +312,8 @@ final class FollowerTruncation {
   }
 
   private void lowerUnlessRolling(Pending pending) {
-    if (follower.log().isRolling()) {
-      follower.log().afterRoll(() -> lowerAfterRoll(pending));
+    if (follower.log().rolls().isRolling()) {
+      follower.log().rolls().afterRoll(() -> lowerAfterRoll(pending));
     } else {
       lower(pending);
     }
@@ -322,7 +327,7 @@ final class FollowerTruncation {
     try {
       lower(pending);
     } catch (RuntimeException e) { // or the truncation would never end
-      throw follower.log().failUnexpectedly("truncation", e);
+      throw follower.log().status().failUnexpectedly("truncation", e);
     }
   }
 
@@ -340,7 +345,7 @@ final class FollowerTruncation {
                 end();
               } else if (failure != null) {
                 fail(failure);
-              } else if (follower.log().isRolling()) {
+              } else if (follower.log().rolls().isRolling()) {
                 // Retention has started a roll, during which the checkpoint may rise again.
                 lowerUnlessRolling(pending);
               } else {
@@ -353,7 +358,9 @@ final class FollowerTruncation {
     FlushTask sync;
     try {
       long end =
-          pending.lowestEnd() == 0 ? 0 : follower.log().lowestEndDuringTruncation(pending.offset());
+          pending.lowestEnd() == 0
+              ? 0
+              : follower.log().truncation().lowestEndDuringTruncation(pending.offset());
       if (end < pending.lowestEnd()) {
         // A restart would find the log shorter than its checkpoint.
         lowerUnlessRolling(new Pending(pending.epoch(), pending.offset(), end, pending.change()));

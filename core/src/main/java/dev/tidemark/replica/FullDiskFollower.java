@@ -14,7 +14,7 @@ record FullDiskFollower(PartitionFollower follower, FollowerTruncation truncatio
     long leaderStartOffset = leader.logStartOffset();
     EpochEnd epochEnd = leader.epochEnd();
     PartitionLog log = follower.log();
-    if (epochEnd.isUndefined() && log.latestEpoch() >= 0) {
+    if (epochEnd.isUndefined() && log.epochs().latestEpoch() >= 0) {
       return; // an unknown epoch says nothing about what the leader has
     }
     long commonEnd =
@@ -44,7 +44,8 @@ record FullDiskFollower(PartitionFollower follower, FollowerTruncation truncatio
   /** Whether emptying the log frees more than must be fetched again. */
   private boolean isMostlyDeleted(long deletedEnd, long commonEnd) throws IOException {
     PartitionLog log = follower.log();
-    long deletedBytes = log.sizeInBytes() - log.bytesBetween(deletedEnd, log.logEndOffset());
-    return deletedBytes > log.bytesBetween(deletedEnd, Math.max(deletedEnd, commonEnd));
+    long deletedBytes =
+        log.sizeInBytes() - log.lookups().bytesBetween(deletedEnd, log.logEndOffset());
+    return deletedBytes > log.lookups().bytesBetween(deletedEnd, Math.max(deletedEnd, commonEnd));
   }
 }

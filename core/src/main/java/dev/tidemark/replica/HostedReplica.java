@@ -239,7 +239,7 @@ public final class HostedReplica {
     try {
       endRole();
     } finally {
-      log.finishRoll();
+      log.rolls().finishRoll();
     }
   }
 }

@@ -43,7 +43,7 @@ public record LeaderCompaction(PartitionLeader leader) {
         leader.announceRemovals();
       }
     } catch (IOException e) {
-      leader.log().failureLog().warn("Reading the manifest", e);
+      leader.log().status().failureLog().warn("Reading the manifest", e);
     }
   }
 

@@ -255,7 +255,7 @@ public final class PartitionFollower extends PartitionReplica {
   }
 
   private boolean isOutOfSpace() {
-    return log().failure() == null ? lacksSpaceToTruncate : log().isOutOfSpace();
+    return log().failure() == null ? lacksSpaceToTruncate : log().status().isOutOfSpace();
   }
 
   /** Whether the leader may count this log's end offset. */
@@ -296,7 +296,7 @@ public final class PartitionFollower extends PartitionReplica {
         leaderId,
         leaderEpoch(),
         log().logEndOffset(),
-        log().latestEpoch(),
+        log().epochs().latestEpoch(),
         durableStart.offset(),
         highWatermark(),
         marks().verifiedOffset(),
@@ -308,7 +308,7 @@ public final class PartitionFollower extends PartitionReplica {
         && requested.leaderEpoch() == leaderEpoch()
         && requested.leaderId() == leaderId
         && requested.fetchOffset() == log().logEndOffset()
-        && requested.lastFetchedEpoch() == log().latestEpoch();
+        && requested.lastFetchedEpoch() == log().epochs().latestEpoch();
   }
 
   // --- responses ---
@@ -398,7 +398,7 @@ public final class PartitionFollower extends PartitionReplica {
       }
     } catch (SegmentRollingException e) {
       LeaderResponse kept = response.withCopyOf(requireNonNull(records));
-      log().afterRoll(() -> onRolled(requested, kept));
+      log().rolls().afterRoll(() -> onRolled(requested, kept));
       bytesAwaitingRoll = records.remaining();
       return step();
     }
@@ -514,7 +514,7 @@ public final class PartitionFollower extends PartitionReplica {
     long start = Math.min(leaderStartOffset, highWatermark());
     if (start > log().logStartOffset()) {
       try {
-        log().advanceLogStartOffset(start, highWatermark());
+        log().retention().advanceLogStartOffset(start, highWatermark());
       } catch (LogOffsetOutOfRangeException e) {
         throw new IllegalStateException(start + " is at most " + highWatermark(), e);
       }
@@ -581,7 +581,10 @@ public final class PartitionFollower extends PartitionReplica {
         .repairs()
         .checkSource(
             this,
-            () -> state == State.CHECKING_SOURCE && leaderEpoch() == epoch && log().isScannable(),
+            () ->
+                state == State.CHECKING_SOURCE
+                    && leaderEpoch() == epoch
+                    && log().status().isScannable(),
             () -> {
               transitionTo(State.FETCHING);
               runLogged(emptyLog);

@@ -105,9 +105,9 @@ public final class PartitionLeader extends PartitionReplica {
     setLeaderEpoch(committed.leaderEpoch());
     setLink(committed.link());
     if (link().isMirror()) {
-      log().removeEmptyEpoch();
+      log().epochs().removeEmptyEpoch();
     } else {
-      log().assignEpochStart(committed.leaderEpoch());
+      log().epochs().assignEpochStart(committed.leaderEpoch());
     }
     epochStartOffset = log().logEndOffset();
     long epochStartMs = context().clock().monotonicMs();
@@ -331,7 +331,7 @@ public final class PartitionLeader extends PartitionReplica {
       observers.onLogEnd(this);
       return result;
     } catch (RuntimeException e) {
-      throw log().failUnexpectedly("append", e);
+      throw log().status().failUnexpectedly("append", e);
     }
   }
 
@@ -343,11 +343,11 @@ public final class PartitionLeader extends PartitionReplica {
   public void deleteRecordsBelow(long newStartOffset)
       throws LogOffsetOutOfRangeException, IOException {
 
-    log().advanceLogStartOffset(newStartOffset, highWatermark());
+    log().retention().advanceLogStartOffset(newStartOffset, highWatermark());
     try {
       logStart.onDeleted(() -> observers.onLowWatermark(this));
     } catch (RuntimeException e) {
-      throw log().failUnexpectedly("moving the log start", e);
+      throw log().status().failUnexpectedly("moving the log start", e);
     }
   }
 
@@ -362,7 +362,7 @@ public final class PartitionLeader extends PartitionReplica {
 
   /** Whether commits may have stopped for a full disk: this one, or a silent live follower's. */
   boolean mayAwaitDiskSpace() {
-    return log().isOutOfSpace()
+    return log().status().isOutOfSpace()
         || (isUnderMinIsr()
             && isrState.replicas().stream()
                 .anyMatch(
@@ -408,13 +408,17 @@ public final class PartitionLeader extends PartitionReplica {
 
   /** Syncs this replica's log whatever the topic's config, and then runs the callback. */
   public void forceSync(WaitingAcknowledgement acknowledgement) {
-    await(waitingForForcedSync, log().durableEndOffset(), log().logEndOffset(), acknowledgement);
+    await(
+        waitingForForcedSync,
+        log().syncs().durableEndOffset(),
+        log().logEndOffset(),
+        acknowledgement);
     if (!waitingForForcedSync.isEmpty()) {
       try {
-        log().expectSyncs();
+        log().syncs().expectSyncs();
         startSync();
       } catch (RuntimeException e) {
-        throw log().failUnexpectedly("sync", e);
+        throw log().status().failUnexpectedly("sync", e);
       }
     }
   }
@@ -449,7 +453,7 @@ public final class PartitionLeader extends PartitionReplica {
   @Override
   void onSynced() {
     advanceHighWatermark();
-    waitingForForcedSync.completeUpTo(log().durableEndOffset());
+    waitingForForcedSync.completeUpTo(log().syncs().durableEndOffset());
   }
 
   @Override
@@ -562,7 +566,7 @@ public final class PartitionLeader extends PartitionReplica {
         loss.onFetch(fetch.replicaId(), fetch.fetchOffset(), reads().divergingOutside(fetch));
       }
     } catch (RuntimeException e) {
-      throw log().failUnexpectedly("a follower's Fetch", e);
+      throw log().status().failUnexpectedly("a follower's Fetch", e);
     }
   }
 

@@ -108,12 +108,12 @@ public abstract sealed class PartitionReplica implements AutoCloseable
    * A mirror's records have the source's epochs, which are all below its own.
    */
   public final int recordEpochAt(long endOffset) {
-    return link.isMirror() ? log.epochForOffset(endOffset - 1) : leaderEpoch;
+    return link.isMirror() ? log.epochs().epochForOffset(endOffset - 1) : leaderEpoch;
   }
 
   /** Whether a client has seen a leader epoch at the source that this mirror has not reached. */
   public final boolean isAheadOfMirror(int epoch) {
-    return link.isMirror() && epoch > log.latestEpoch();
+    return link.isMirror() && epoch > log.epochs().latestEpoch();
   }
 
   /** Sets the stats that count this replica's reads and writes. */
@@ -252,7 +252,7 @@ public abstract sealed class PartitionReplica implements AutoCloseable
    * the topic syncs before acknowledging, otherwise the log end offset.
    */
   public final long storedEndOffset() {
-    return log.config().syncBeforeAck() ? log.durableEndOffset() : log.logEndOffset();
+    return log.config().syncBeforeAck() ? log.syncs().durableEndOffset() : log.logEndOffset();
   }
 
   /** Applies a changed topic config immediately, including to pending acknowledgements. */
@@ -272,7 +272,7 @@ public abstract sealed class PartitionReplica implements AutoCloseable
 
   /** After an append: starts or schedules a sync if the config requires one. */
   final void syncIfDue() {
-    if (log.needsFlush()) {
+    if (log.syncs().needsFlush()) {
       startSync();
     } else if (flushTimer == null && log.config().flushMs() < Long.MAX_VALUE) {
       flushTimer = context.timers().schedule(log.config().flushMs(), this::onFlushTimer);
@@ -289,7 +289,7 @@ public abstract sealed class PartitionReplica implements AutoCloseable
     if (journaling || flushing || stopped) {
       return;
     }
-    journaling = log.syncInJournal(this::onJournaled);
+    journaling = log.syncs().syncInJournal(this::onJournaled);
     if (!journaling) {
       startFlush();
     }
@@ -328,14 +328,14 @@ public abstract sealed class PartitionReplica implements AutoCloseable
     }
     FlushTask task;
     try {
-      task = log.flush();
+      task = log.syncs().flush();
     } catch (IOException e) {
       onSyncFailed();
       return;
     }
     // Even an empty task is queued if a sync from the previous role is still running. That sync may
     // cover all records, and the empty task behind it signals its completion.
-    if (!task.isEmpty() || log.isFlushing()) {
+    if (!task.isEmpty() || log.syncs().isFlushing()) {
       Reply<Boolean> reply = Reply.whenDone(failure -> onFlushed(task, failure));
       task.submit(() -> context.background().run(SYNCS, task, reply));
       flushing = true;
@@ -371,7 +371,7 @@ public abstract sealed class PartitionReplica implements AutoCloseable
   }
 
   final void deleteRemovedFiles(long delayMs) {
-    List<String> names = log.takeFilesToDelete();
+    List<String> names = log.files().takeFilesToDelete();
     if (!names.isEmpty()) {
       Directory dir = log.dir();
       context

@@ -54,7 +54,7 @@ final class Promotion {
           log.logEndOffset() - endOffset - 1);
     } catch (AppendRejectedException | IOException e) {
       if (log.failure() == null) { // it must take no write without the marker
-        throw log.failUnexpectedly("promotion", new IllegalStateException(e));
+        throw log.status().failUnexpectedly("promotion", new IllegalStateException(e));
       }
       LOG.warn(
           "[Partition {}] The promotion is left to the next leader: {}", log.id(), e.getMessage());
@@ -62,14 +62,16 @@ final class Promotion {
   }
 
   private static boolean isNeeded(PartitionLog log, int firstEpoch) {
-    int lastEpoch = log.epochForOffset(log.logEndOffset() - 1);
+    int lastEpoch = log.epochs().epochForOffset(log.logEndOffset() - 1);
     if (lastEpoch < firstEpoch) {
       return log.logEndOffset() > 0;
     }
     // If only abort markers have survived, their producers are still known.
     return log.producers()
         .hasLastOffset(
-            offset -> log.epochForOffset(offset) >= 0 && log.epochForOffset(offset) < firstEpoch);
+            offset ->
+                log.epochs().epochForOffset(offset) >= 0
+                    && log.epochs().epochForOffset(offset) < firstEpoch);
   }
 
   private static ByteBuffer abortMarker(PartitionLeader leader, ProducerEntry producer) {

@@ -54,9 +54,13 @@ public final class ReplicaRetention {
     }
     run(
         replica,
-        () -> replica.log().deleteSegmentsBelowStart(Math.min(endOffset, replica.highWatermark())));
-    if (replica.log().isRolling()) {
-      replica.log().afterRoll(() -> deleteBelowStart(replica, endOffset));
+        () ->
+            replica
+                .log()
+                .retention()
+                .deleteSegmentsBelowStart(Math.min(endOffset, replica.highWatermark())));
+    if (replica.log().rolls().isRolling()) {
+      replica.log().rolls().afterRoll(() -> deleteBelowStart(replica, endOffset));
     }
   }
 
@@ -66,11 +70,11 @@ public final class ReplicaRetention {
     long highWatermark = leader.highWatermark();
     long startBefore = log.logStartOffset();
     try {
-      int deleted = log.deleteOldSegments(highWatermark);
+      int deleted = log.retention().deleteOldSegments(highWatermark);
       // On full disks, the commit that retention waits for would in turn wait for retention.
       if (highWatermark < log.logEndOffset()
           && leader.mayAwaitDiskSpace()
-          && log.retentionAwaitsCommit(highWatermark)) {
+          && log.retention().retentionAwaitsCommit(highWatermark)) {
         leader.deleteRecordsBelow(highWatermark);
         LOG.info(
             "[Log partition={}, dir={}] Incremented log start offset to {} due to retention; the rest of the segment is not committed yet",

@@ -334,6 +334,7 @@ final class LedSharePartition implements HighWatermarkListener {
     } catch (IOException | LogOffsetOutOfRangeException e) {
       leader
           .log()
+          .status()
           .failureLog()
           .warn("A read for share group " + group, new IOException(e.getMessage(), e));
       leader.countFetch(false, 0);

@@ -63,7 +63,7 @@ final class PartitionEvents {
             leader.leaderEpoch(),
             leader.highWatermark(),
             leader.log().logEndOffset(),
-            leader.log().epochStarts());
+            leader.log().epochs().epochStarts());
     callState(call.about(log), 0, INTERNAL_ERROR_RETRIES, done);
   }
 

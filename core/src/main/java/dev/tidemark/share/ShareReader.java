@@ -84,7 +84,9 @@ final class ShareReader {
   long availableBytes(ShareSettings settings) {
     long offset = readableOffset(settings);
     try {
-      return offset < 0 ? 0 : Math.max(1, leader.log().bytesBetween(offset, endOffset(settings)));
+      return offset < 0
+          ? 0
+          : Math.max(1, leader.log().lookups().bytesBetween(offset, endOffset(settings)));
     } catch (IOException e) {
       return Integer.MAX_VALUE; // ends the wait, and the read reports the error
     }

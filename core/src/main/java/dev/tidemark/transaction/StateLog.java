@@ -111,7 +111,7 @@ final class StateLog implements HighWatermarkListener {
    * after the roll, unless the leadership has ended.
    */
   boolean awaitRoll(Runnable action) {
-    return !isStopped() && leader.log().awaitRoll(() -> afterRoll(action));
+    return !isStopped() && leader.log().rolls().awaitRoll(() -> afterRoll(action));
   }
 
   private void afterRoll(Runnable action) {
@@ -143,7 +143,10 @@ final class StateLog implements HighWatermarkListener {
 
   /** Fails the log, so that the ids are loaded again in a new epoch. Returns {@code cause}. */
   RuntimeException failUnexpectedly(RuntimeException cause) {
-    return leader.log().failUnexpectedly("a request to the transaction coordinator", cause);
+    return leader
+        .log()
+        .status()
+        .failUnexpectedly("a request to the transaction coordinator", cause);
   }
 
   /**

@@ -84,10 +84,10 @@ class AbortedAfterFailureTest {
   void theRecordStaysHiddenIfTheSwapOfCompactedSegmentsFails(boolean isBug) throws Exception {
     for (int step = 0; ; step++) {
       PartitionLog log = openWithTransaction();
-      log.roll();
+      log.rolls().roll();
       abort(log);
-      log.roll();
-      log.flushAndWait();
+      log.rolls().roll();
+      log.syncs().flushAndWait();
       Cleaner cleaner = Passes.start(log);
       for (int i = 0; cleaner.step(1 << 20) != Cleaner.Progress.SEGMENT_READY; i++) {
         assertThat(i).isLessThan(100);
@@ -111,7 +111,7 @@ class AbortedAfterFailureTest {
       for (int seed = 0; seed < (faults.endsWith("kill") ? 1 : 20); seed++) {
         PartitionLog log = openWithTransaction();
         abort(log);
-        log.roll();
+        log.rolls().roll();
         log.append(Batches.keyed(-1, 0, 0, false, 1, "k", "v"), 1, AppendOrigin.COORDINATOR);
         log.close(true);
         if (faults.startsWith("no checksum")) {

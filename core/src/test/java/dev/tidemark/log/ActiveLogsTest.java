@@ -61,8 +61,8 @@ class ActiveLogsTest {
   private void runPeriodicWork() {
     for (int round = 0; round < 3; round++) {
       for (PartitionLog log : logs) {
-        boolean unused = log.takeChanged();
-        List<String> deleted = log.takeFilesToDelete();
+        boolean unused = log.files().takeChanged();
+        List<String> deleted = log.files().takeFilesToDelete();
         assertThat(deleted).allMatch(name -> name.endsWith(FileNames.DELETED));
       }
       active.closeIdle();
@@ -100,14 +100,14 @@ class ActiveLogsTest {
   @Test
   void filesThatRetentionOpenedAreClosed() throws Exception {
     clock.advanceMs(2 * WEEK_MS);
-    doWithEach(log -> assertThat(log.deleteOldSegments(RECORDS)).isEqualTo(RECORDS));
+    doWithEach(log -> assertThat(log.retention().deleteOldSegments(RECORDS)).isEqualTo(RECORDS));
   }
 
   @Test
   void filesThatASyncOpenedAreClosed() throws Exception {
     clock.advanceMs(2 * WEEK_MS);
-    doWithEach(log -> assertThat(log.deleteOldSegments(RECORDS)).isEqualTo(RECORDS));
-    doWithEach(PartitionLog::flushAndWait);
+    doWithEach(log -> assertThat(log.retention().deleteOldSegments(RECORDS)).isEqualTo(RECORDS));
+    doWithEach(each -> each.syncs().flushAndWait());
   }
 
   @Test

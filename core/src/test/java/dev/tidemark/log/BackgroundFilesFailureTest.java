@@ -22,7 +22,7 @@ class BackgroundFilesFailureTest {
   private PartitionLog open(boolean inBackground) throws Exception {
     PartitionLog log = fixture.open();
     if (inBackground) {
-      log.useBackground(shard);
+      log.files().useBackground(shard);
     }
     return log;
   }
@@ -30,16 +30,16 @@ class BackgroundFilesFailureTest {
   /** Three segments. Retention removes the first, and then fails to rename the second. */
   private List<String> failSecondRetention(PartitionLog log) throws Exception {
     for (int i = 0; i < 3; i++) {
-      log.roll();
+      log.rolls().roll();
       fixture.append(log, 0, VALUE);
     }
-    log.advanceLogStartOffset(1, 3);
-    log.deleteOldSegments(3);
+    log.retention().advanceLogStartOffset(1, 3);
+    log.retention().deleteOldSegments(3);
     shard.runAll();
-    List<String> removed = log.takeFilesToDelete();
-    log.advanceLogStartOffset(2, 3);
+    List<String> removed = log.files().takeFilesToDelete();
+    log.retention().advanceLogStartOffset(2, 3);
     fixture.disk.faults().failNext(DiskFaults.Change.DELETE, 0);
-    Throwable unused = catchThrowable(() -> log.deleteOldSegments(3));
+    Throwable unused = catchThrowable(() -> log.retention().deleteOldSegments(3));
     shard.runAll();
     assertThat(log.failure()).startsWith("retention failed");
     return removed;
@@ -70,11 +70,11 @@ class BackgroundFilesFailureTest {
     PartitionLog log = open(true);
     fixture.append(log, 0, VALUE);
     fixture.append(log, 0, VALUE);
-    log.flushAndWait();
+    log.syncs().flushAndWait();
     assertThatThrownBy(() -> log.appendReplicated(fixture.replicated(2, 0, VALUE), true))
         .isInstanceOf(SegmentRollingException.class);
     fixture.disk.faults().failNext(DiskFaults.Change.CREATE, filesCreated);
-    Throwable unused = catchThrowable(() -> log.truncateTo(1));
+    Throwable unused = catchThrowable(() -> log.truncation().truncateTo(1));
     fixture.disk.faults().failNext(DiskFaults.Change.CREATE, -1);
     shard.runAll();
     fixture.disk.processKill();

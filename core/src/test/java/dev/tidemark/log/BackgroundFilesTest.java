@@ -30,7 +30,7 @@ class BackgroundFilesTest {
     log = fixture.open();
     fixture.append(log, 0, VALUE);
     fixture.append(log, 0, VALUE);
-    log.useBackground(shard);
+    log.files().useBackground(shard);
   }
 
   private ByteBuffer next() {
@@ -48,7 +48,7 @@ class BackgroundFilesTest {
     List<Integer> segmentsSeen = new ArrayList<>();
     startRoll();
     startRoll(); // a second writer waits for the same roll
-    log.afterRoll(() -> segmentsSeen.add(log.segmentCount()));
+    log.rolls().afterRoll(() -> segmentsSeen.add(log.files().segmentCount()));
     assertThat(fixture.dir().list()).isEqualTo(names);
     assertThat(LogFixture.bases(log)).isNotEmpty();
 
@@ -66,14 +66,14 @@ class BackgroundFilesTest {
     assertThat(fixture.append(log, 0, VALUE).baseOffset()).isEqualTo(2);
     shard.runAll();
 
-    assertThat(log.segmentCount()).isEqualTo(3);
+    assertThat(log.files().segmentCount()).isEqualTo(3);
     assertThat(fixture.openAfterKill(0).logEndOffset()).isEqualTo(3);
   }
 
   @Test
   void aTruncationDuringARollLeavesNoSegmentBehind() throws Exception {
     startRoll();
-    log.truncateTo(1);
+    log.truncation().truncateTo(1);
     shard.runAll();
 
     assertThat(fixture.openAfterKill(0).logEndOffset()).isEqualTo(1);
@@ -83,22 +83,22 @@ class BackgroundFilesTest {
   void aCoordinatorOverfillsTheSegmentAndThenWaitsForTheRoll() throws Exception {
     List<String> names = fixture.dir().list();
     List<Integer> segmentsSeen = new ArrayList<>();
-    assertThat(log.awaitRoll(() -> segmentsSeen.add(-1))).isFalse();
+    assertThat(log.rolls().awaitRoll(() -> segmentsSeen.add(-1))).isFalse();
     log.append(Batches.plain(fixture.clock.wallMs(), VALUE), 0, AppendOrigin.COORDINATOR);
-    assertThat(log.awaitRoll(() -> segmentsSeen.add(log.segmentCount()))).isTrue();
+    assertThat(log.rolls().awaitRoll(() -> segmentsSeen.add(log.files().segmentCount()))).isTrue();
     assertThat(fixture.dir().list()).isEqualTo(names);
 
     shard.runAll();
     assertThat(segmentsSeen).containsExactly(3);
     assertThat(segments()).containsExactly(0L, 1L, 3L);
-    assertThat(log.awaitRoll(() -> segmentsSeen.add(-1))).isFalse();
+    assertThat(log.rolls().awaitRoll(() -> segmentsSeen.add(-1))).isFalse();
   }
 
   @Test
   void aTruncationRenamesInTheBackground() throws Exception {
-    log.flushAndWait();
+    log.syncs().flushAndWait();
     List<String> names = fixture.dir().list();
-    FlushTask sync = log.truncateToAsync(0, null);
+    FlushTask sync = log.truncation().truncateToAsync(0, null);
     assertThat(log.logEndOffset()).isZero();
     assertThat(fixture.dir().list()).isEqualTo(names);
 
@@ -109,9 +109,10 @@ class BackgroundFilesTest {
 
   @Test
   void aFullTruncationCreatesItsSegmentInTheBackground() throws Exception {
-    log.flushAndWait();
+    log.syncs().flushAndWait();
     List<String> names = fixture.dir().list();
-    FlushTask sync = log.truncateFullyAndStartAtAsync(1); // the name of a removed segment
+    FlushTask sync =
+        log.truncation().truncateFullyAndStartAtAsync(1); // the name of a removed segment
     assertThat(fixture.dir().list()).isEqualTo(names);
 
     shard.runAll();
@@ -123,38 +124,38 @@ class BackgroundFilesTest {
 
   @Test
   void aKillBeforeTheRenamesOfATruncationLeavesTheOldLog() throws Exception {
-    log.flushAndWait();
-    FlushTask unused = log.truncateToAsync(0, null);
+    log.syncs().flushAndWait();
+    FlushTask unused = log.truncation().truncateToAsync(0, null);
 
     assertThat(LogFixture.bases(fixture.openAfterKill(0))).containsExactly(0L, 1L);
   }
 
   @Test
   void aFailedRenameFailsTheTruncation() throws Exception {
-    FlushTask sync = log.truncateToAsync(0, null);
+    FlushTask sync = log.truncation().truncateToAsync(0, null);
     fixture.disk.faults().failAt(fixture.disk.faults().changes());
     shard.runAll();
 
-    assertThat(log.hasFailedInTruncation()).isTrue();
+    assertThat(log.status().hasFailedInTruncation()).isTrue();
     assertThatThrownBy(sync::runAndComplete).isInstanceOf(IOException.class);
   }
 
   @Test
   void aFailedRenameFailsAFullTruncationEvenIfItsFlushNoticesFirst() throws Exception {
-    log.flushAndWait();
-    FlushTask sync = log.truncateFullyAndStartAtAsync(5);
+    log.syncs().flushAndWait();
+    FlushTask sync = log.truncation().truncateFullyAndStartAtAsync(5);
     fixture.disk.faults().failAt(fixture.disk.faults().changes());
     assertThatThrownBy(sync::runAndComplete).isInstanceOf(IOException.class);
 
     assertThat(segments()).containsExactly(0L, 1L);
-    assertThat(log.hasFailedInTruncation()).isTrue();
+    assertThat(log.status().hasFailedInTruncation()).isTrue();
   }
 
   @Test
   void aFailedRollFailsTheLogAndItsWaiters() throws Exception {
     List<String> failures = new ArrayList<>();
     startRoll();
-    log.afterRoll(() -> failures.add(log.failure()));
+    log.rolls().afterRoll(() -> failures.add(log.failure()));
     fixture.disk.faults().failNext(DiskFaults.Change.WRITE, 0);
     shard.runAll();
 
@@ -164,8 +165,8 @@ class BackgroundFilesTest {
 
   @Test
   void retentionRenamesInTheBackgroundWhileAppendsGoOn() throws Exception {
-    log.advanceLogStartOffset(1, 2);
-    assertThat(log.deleteOldSegments(2)).isEqualTo(1);
+    log.retention().advanceLogStartOffset(1, 2);
+    assertThat(log.retention().deleteOldSegments(2)).isEqualTo(1);
     fixture.append(log, 0, "small");
     assertThat(LogFixture.bases(log)).startsWith(1L);
     assertThat(segments()).containsExactly(0L, 1L);
@@ -176,11 +177,11 @@ class BackgroundFilesTest {
 
   @Test
   void retentionDeletesTheLastSegmentAfterItsRoll() throws Exception {
-    log.advanceLogStartOffset(2, 2);
-    assertThat(log.deleteOldSegments(2)).isEqualTo(1);
-    assertThat(log.isRolling()).isTrue();
+    log.retention().advanceLogStartOffset(2, 2);
+    assertThat(log.retention().deleteOldSegments(2)).isEqualTo(1);
+    assertThat(log.rolls().isRolling()).isTrue();
     shard.runAll();
-    assertThat(log.deleteOldSegments(2)).isEqualTo(1);
+    assertThat(log.retention().deleteOldSegments(2)).isEqualTo(1);
     shard.runAll();
 
     assertThat(segments()).containsExactly(2L);
@@ -191,27 +192,27 @@ class BackgroundFilesTest {
     LogFixture other = new LogFixture();
     other.settings = other.settings.withCompact(true);
     PartitionLog compacted = other.open();
-    compacted.useBackground(shard);
+    compacted.files().useBackground(shard);
     for (String value : List.of("old", "older", "new")) {
       compacted.append(Batches.keyed(-1, -1, -1, false, 0, "key", value), 0, AppendOrigin.CLIENT);
     }
-    compacted.roll();
+    compacted.rolls().roll();
     compacted.append(Batches.keyed(-1, -1, -1, false, 0, "other", "value"), 0, AppendOrigin.CLIENT);
-    compacted.flushAndWait();
+    compacted.syncs().flushAndWait();
     Cleaner cleaner = Passes.start(compacted);
     while (cleaner.step(1 << 20) != Cleaner.Progress.SEGMENT_READY) {
-      assertThat(compacted.hasPendingRenames()).isFalse();
+      assertThat(compacted.files().hasPendingRenames()).isFalse();
     }
     assertThat(Passes.swapIn(compacted, cleaner)).isTrue();
-    assertThat(compacted.hasPendingRenames()).isTrue();
+    assertThat(compacted.files().hasPendingRenames()).isTrue();
 
     assertThat(JournalFixture.values(compacted)).containsExactly("new", "value");
   }
 
   @Test
   void aFailedRenameFailsTheLog() throws Exception {
-    log.advanceLogStartOffset(1, 2);
-    log.deleteOldSegments(2);
+    log.retention().advanceLogStartOffset(1, 2);
+    log.retention().deleteOldSegments(2);
     fixture.disk.faults().failAt(fixture.disk.faults().changes());
     shard.runAll();
 
@@ -220,8 +221,8 @@ class BackgroundFilesTest {
 
   @Test
   void closingLeavesNothingForTheBackground() throws Exception {
-    log.advanceLogStartOffset(1, 2);
-    log.deleteOldSegments(2);
+    log.retention().advanceLogStartOffset(1, 2);
+    log.retention().deleteOldSegments(2);
     startRoll();
     log.close(false);
     long changes = fixture.disk.faults().changes();

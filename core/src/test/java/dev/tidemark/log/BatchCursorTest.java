@@ -28,7 +28,7 @@ class BatchCursorTest {
     for (int i = 0; i < BATCHES; i++) {
       fixture.append(log, 5, "x".repeat(3_000));
     }
-    log.roll();
+    log.rolls().roll();
     segment = log.state().segments.first();
     batchBytes = segment.size() / BATCHES;
   }

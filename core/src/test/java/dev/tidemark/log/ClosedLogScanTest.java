@@ -24,7 +24,7 @@ class ClosedLogScanTest {
       for (int i = 0; i < 6; i++) {
         fixture.append(log, 1, "v" + i);
         if (i == 2) {
-          log.roll();
+          log.rolls().roll();
         }
       }
     }

@@ -42,17 +42,17 @@ class CompactedEpochsTest {
   @Test
   void replicationAndRecoveryFindTheStartOffsetOfEachEpoch() throws Exception {
     overwriteOneKeyIn(1, 1, 1, 3, 3, 4, 4, 4, 4);
-    List<EpochStart> starts = log.epochStarts();
+    List<EpochStart> starts = log.epochs().epochStarts();
 
     fixture.compact(log);
     overwriteOneKeyIn(4);
     fixture.compact(log);
 
-    assertThat(copy().epochStarts()).isEqualTo(starts);
+    assertThat(copy().epochs().epochStarts()).isEqualTo(starts);
     assertThat(LogFixture.bases(log)).containsExactly(0L, 3L, 5L, 9L);
     log.close(true);
     fixture.dir().delete(FileNames.EPOCHS);
-    assertThat(fixture.openAfterKill(0).epochStarts()).isEqualTo(starts);
+    assertThat(fixture.openAfterKill(0).epochs().epochStarts()).isEqualTo(starts);
   }
 
   @Test
@@ -69,7 +69,8 @@ class CompactedEpochsTest {
     }
 
     PartitionLog copy = copy();
-    assertThat(copy.epochStarts()).containsExactly(new EpochStart(1, 0), new EpochStart(2, 1));
+    assertThat(copy.epochs().epochStarts())
+        .containsExactly(new EpochStart(1, 0), new EpochStart(2, 1));
     assertThat(copy.producers().entries()).isEmpty();
     assertThat(log.abortedTransactions(0, log.logEndOffset())).isEmpty();
   }

@@ -174,8 +174,8 @@ final class CompactionHistory {
   }
 
   private void flush() throws IOException {
-    log.flushAndWait();
-    checkpoint = log.recoveryPoint();
+    log.syncs().flushAndWait();
+    checkpoint = log.syncs().recoveryPoint();
   }
 
   /** Compacts the whole log, which keeps changing between the steps. */
@@ -195,7 +195,7 @@ final class CompactionHistory {
     }
     assertThat(log.compaction().current()).isNotEqualTo(before);
     Directory folder = dir();
-    for (String name : log.takeFilesToDelete()) {
+    for (String name : log.files().takeFilesToDelete()) {
       folder.delete(name);
     }
     check();

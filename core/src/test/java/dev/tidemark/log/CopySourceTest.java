@@ -38,7 +38,7 @@ class CopySourceTest {
     long nowMs = fixture.clock.wallMs();
     log.append(Batches.transactional(9, 0, 0, nowMs, "open"), 1, AppendOrigin.COORDINATOR);
     fixture.append(log, 1, "a", "b");
-    log.advanceLogStartOffset(2, 3);
+    log.retention().advanceLogStartOffset(2, 3);
     LogFixture elsewhere = new LogFixture();
     PartitionLog copy = elsewhere.open();
 

@@ -35,7 +35,7 @@ class DamagedHeaderTest {
     PartitionLog log = fixture.open();
     for (int offset = 0; offset < 2 * PER_SEGMENT; offset++) {
       if (offset == PER_SEGMENT) {
-        log.roll();
+        log.rolls().roll();
       }
       fixture.append(log, 5, "x");
     }
@@ -150,10 +150,10 @@ class DamagedHeaderTest {
     PartitionLog log = recover(0);
     log.appendReplicated(fixture.replicated(10, 5, "after a gap"));
     if (isSynced) {
-      log.flushAndWait();
+      log.syncs().flushAndWait();
     }
 
-    assertThat(recover(log.recoveryPoint()).logEndOffset()).isEqualTo(11);
+    assertThat(recover(log.syncs().recoveryPoint()).logEndOffset()).isEqualTo(11);
     assertThat(ManifestFile.read(fixture.dir()).expectedEndOffset()).isZero();
   }
 
@@ -166,11 +166,11 @@ class DamagedHeaderTest {
     }
     log.appendReplicated(fixture.replicated(10, 5, "after a gap"));
     if (evidence.equals("synced")) {
-      log.flushAndWait();
+      log.syncs().flushAndWait();
     }
     fixture.dir().delete("tidemark-sparse-00000000000000000003");
 
-    assertThat(recover(log.recoveryPoint()).logEndOffset()).isEqualTo(11);
+    assertThat(recover(log.syncs().recoveryPoint()).logEndOffset()).isEqualTo(11);
   }
 
   @Test
@@ -178,7 +178,7 @@ class DamagedHeaderTest {
     fixture.settings = fixture.settings.withCompact(true);
     PartitionLog log = recover(0);
     fixture.compact(log); // of records without a key, only the first and the last header stay
-    log.truncateTo(3);
+    log.truncation().truncateTo(3);
     log.appendReplicated(fixture.replicated(3, 6, "next"));
 
     assertThat(LogFixture.bases(recover(0))).containsExactly(0L, 3L);
@@ -188,11 +188,11 @@ class DamagedHeaderTest {
   void aSegmentThatWasRolledInsideAGapKeepsItsSuccessors() throws Exception {
     PartitionLog log = recover(0);
     log.appendReplicated(fixture.replicated(10, 5, "after a gap"));
-    log.truncateTo(8);
+    log.truncation().truncateTo(8);
     log.state().logEndOffset = 8; // as in the checkpoint of an earlier release
-    log.roll();
+    log.rolls().roll();
     log.appendReplicated(fixture.replicated(8, 6, "next"));
-    log.flushAndWait();
+    log.syncs().flushAndWait();
 
     assertThat(recover(0).logEndOffset()).isEqualTo(9);
   }
@@ -256,8 +256,8 @@ class DamagedHeaderTest {
       throws Exception {
     fixture.settings = fixture.settings.withCompact(true);
     PartitionLog log = recover(0);
-    log.roll();
-    log.flushAndWait();
+    log.rolls().roll();
+    log.syncs().flushAndWait();
     overwrite(offset, field, value);
     assertThat(Passes.decide(log, log.logEndOffset())).isTrue();
     var bounds = new CleanerBounds(1 << 16, 0.9, batchBytes);
@@ -315,7 +315,7 @@ class DamagedHeaderTest {
   void aReadDoesNotEndBelowItsBatchesIfTheNextBaseOffsetWasLowered(int valueBytes)
       throws Exception {
     PartitionLog log = recover(0);
-    log.roll();
+    log.rolls().roll();
     long before = log.sizeInBytes();
     for (int i = 0; i < 3; i++) {
       fixture.append(log, 5, "x".repeat(valueBytes)); // a large one has an index entry

@@ -29,7 +29,7 @@ class DamagedLookupTest {
       fixture.append(log, 5, "a", "x".repeat(valueBytes));
     }
     batchBytes = (int) log.sizeInBytes() / BATCHES;
-    log.roll();
+    log.rolls().roll();
     fixture.append(log, 5, "b");
     log.state().clearPositionCache();
     return log;
@@ -76,8 +76,8 @@ class DamagedLookupTest {
   @ValueSource(ints = {-1, 1, 64})
   void aWrongIndexPositionDoesNotFailARead(int error) throws Exception {
     PartitionLog log = write(5_000);
-    log.releaseIdleFiles();
-    log.releaseIdleFiles();
+    log.files().releaseIdleFiles();
+    log.files().releaseIdleFiles();
     overwrite(FileNames.OFFSET_INDEX, OffsetIndex.ENTRY_BYTES + 4, 2 * batchBytes + error);
 
     LogRead read = log.read(0, 2 * batchBytes + 100, true, 9);

@@ -37,7 +37,8 @@ class DamagedReplayTest {
   void aTruncationDoesNotForgetAnOpenTransaction(int field, byte value) throws Exception {
     PartitionLog log = writeWithDamage(field, value);
 
-    assertThatThrownBy(() -> log.truncateTo(END - 1)).isInstanceOf(CorruptLogException.class);
+    assertThatThrownBy(() -> log.truncation().truncateTo(END - 1))
+        .isInstanceOf(CorruptLogException.class);
     assertThatThrownBy(() -> log.scrubbing().requireNotCondemned())
         .isInstanceOf(CorruptLogException.class);
   }

@@ -39,7 +39,7 @@ class DamagedTimeIndexTest {
     Random random = new Random(1);
     for (int i = 0; i < 2 * PER_SEGMENT; i++) {
       if (i == PER_SEGMENT) {
-        log.roll();
+        log.rolls().roll();
       }
       append(log, startMs + i + random.nextInt(6), "v");
     }
@@ -65,10 +65,10 @@ class DamagedTimeIndexTest {
     for (long time = startMs; time <= startMs + MAX_DELTA_MS; time++) {
       long wanted = time;
       long expected = kept.stream().takeWhile(one -> one < wanted).count();
-      TimestampedOffset found = log.offsetForTimestamp(time, kept.size());
+      TimestampedOffset found = log.lookups().offsetForTimestamp(time, kept.size());
       assertThat(found == null ? kept.size() : found.offset()).as(damage).isEqualTo(expected);
     }
-    assertThat(log.maxTimestamp(kept.size()).offset())
+    assertThat(log.lookups().maxTimestamp(kept.size()).offset())
         .isEqualTo(kept.indexOf(Collections.max(kept)));
     Segments segments = log.state().segments;
     for (int i = 0; i < segments.count(); i++) {
@@ -135,7 +135,7 @@ class DamagedTimeIndexTest {
       PartitionLog log = fresh.resume(written);
       assertSearchesMatch(log, Arrays.toString(damaged));
 
-      log.truncateTo(endOffset);
+      log.truncation().truncateTo(endOffset);
 
       assertSearchesMatch(log, Arrays.toString(damaged));
     }
@@ -192,7 +192,7 @@ class DamagedTimeIndexTest {
     flip(FileNames.TIME_INDEX, TimeIndex.ENTRY_BYTES - 1, 2); // 1 becomes 3
     log = open(true);
 
-    log.truncateTo(4);
+    log.truncation().truncateTo(4);
 
     assertSearchesMatch(log, "after the truncation");
   }
@@ -209,7 +209,7 @@ class DamagedTimeIndexTest {
   @ValueSource(booleans = {true, false})
   void bitRotBesideADamagedEntryLeavesTheLogOnline(boolean isEntryLost) throws Exception {
     PartitionLog log = writeLargeBatches(startMs, 1);
-    log.roll();
+    log.rolls().roll();
     log.close(true);
     flip(FileNames.LOG, 200, 1);
     int lastEntry = sizeOf(FileNames.TIME_INDEX) - TimeIndex.ENTRY_BYTES;
@@ -243,7 +243,7 @@ class DamagedTimeIndexTest {
                 () -> {});
 
     assertThat(isPatched).isTrue();
-    assertThat(log.offsetForTimestamp(futureMs + 9, 10).offset()).isEqualTo(9);
+    assertThat(log.lookups().offsetForTimestamp(futureMs + 9, 10).offset()).isEqualTo(9);
   }
 
   @Test
@@ -272,9 +272,9 @@ class DamagedTimeIndexTest {
         FileNames.of(0, FileNames.OFFSET_INDEX), sizeOf(FileNames.OFFSET_INDEX) - 1);
     PartitionLog log = resume(written);
 
-    log.roll();
+    log.rolls().roll();
 
-    assertThat(log.segmentCount()).isEqualTo(2);
+    assertThat(log.files().segmentCount()).isEqualTo(2);
   }
 
   /** A scan on the shard would find the timestamp that the test changes after the preparation. */
@@ -289,7 +289,7 @@ class DamagedTimeIndexTest {
     byte[] later = ByteBuffer.allocate(Long.BYTES).putLong(startMs + 20).array();
     fixture.overwrite(FileNames.of(0, FileNames.LOG), MAX_TIMESTAMP_AT, later);
 
-    log.truncateToAsync(9, prepared).runAndComplete();
+    log.truncation().truncateToAsync(9, prepared).runAndComplete();
 
     assertThat(log.state().segments.first().largestTimestampMs()).isEqualTo(startMs + 8);
   }
@@ -301,10 +301,10 @@ class DamagedTimeIndexTest {
       append(log, startMs, "x".repeat(100_000));
     }
     append(log, startMs + 1, "late");
-    log.roll();
+    log.rolls().roll();
     log.close(true);
     fixture.truncateFile(FileNames.of(0, FileNames.TIME_INDEX), TimeIndex.ENTRY_BYTES);
 
-    assertThat(open(true).offsetForTimestamp(startMs + 1, 31).offset()).isEqualTo(30);
+    assertThat(open(true).lookups().offsetForTimestamp(startMs + 1, 31).offset()).isEqualTo(30);
   }
 }

@@ -29,7 +29,8 @@ class DamagedTimestampSearchTest {
     for (int i = 0; i < BATCHES; i++) {
       log.append(Batches.plain(FIRST_MS + i, "x"), 0, AppendOrigin.CLIENT);
     }
-    assertThat(log.offsetForTimestamp(FIRST_MS + DAMAGED, BATCHES).offset()).isEqualTo(DAMAGED);
+    assertThat(log.lookups().offsetForTimestamp(FIRST_MS + DAMAGED, BATCHES).offset())
+        .isEqualTo(DAMAGED);
   }
 
   private void overwrite(int field, long value) throws IOException {
@@ -43,30 +44,33 @@ class DamagedTimestampSearchTest {
   void aChangedBaseOffset(long baseOffset) throws IOException {
     overwrite(0, baseOffset);
 
-    assertThatThrownBy(() -> log.offsetForTimestamp(FIRST_MS + DAMAGED, BATCHES))
+    assertThatThrownBy(() -> log.lookups().offsetForTimestamp(FIRST_MS + DAMAGED, BATCHES))
         .isInstanceOf(CorruptLogException.class);
-    assertThatThrownBy(() -> log.maxTimestamp(BATCHES - 1)).isInstanceOf(CorruptLogException.class);
+    assertThatThrownBy(() -> log.lookups().maxTimestamp(BATCHES - 1))
+        .isInstanceOf(CorruptLogException.class);
   }
 
   @Test
   void aBaseOffsetThatSeemsToBeAboveTheHighWatermark() throws IOException {
     overwrite(0, BATCHES - 1);
 
-    assertThatThrownBy(() -> log.maxTimestamp(BATCHES - 1)).isInstanceOf(CorruptLogException.class);
+    assertThatThrownBy(() -> log.lookups().maxTimestamp(BATCHES - 1))
+        .isInstanceOf(CorruptLogException.class);
   }
 
   @Test
   void aRaisedMaxTimestamp() throws IOException {
     overwrite(MAX_TIMESTAMP_AT, FIRST_MS + (1 << 20));
 
-    assertThatThrownBy(() -> log.maxTimestamp(BATCHES - 1)).isInstanceOf(CorruptLogException.class);
+    assertThatThrownBy(() -> log.lookups().maxTimestamp(BATCHES - 1))
+        .isInstanceOf(CorruptLogException.class);
   }
 
   @Test
   void aLoweredMaxTimestamp() throws IOException {
     overwrite(MAX_TIMESTAMP_AT, 0);
 
-    assertThatThrownBy(() -> log.offsetForTimestamp(FIRST_MS + DAMAGED, BATCHES))
+    assertThatThrownBy(() -> log.lookups().offsetForTimestamp(FIRST_MS + DAMAGED, BATCHES))
         .isInstanceOf(CorruptLogException.class);
   }
 }

@@ -46,14 +46,14 @@ class DamagedTxnIndexTest {
     }
     if (segment.equals("compacted")) {
       fixture.compact(log);
-      for (String name : log.takeFilesToDelete()) {
+      for (String name : log.files().takeFilesToDelete()) {
         fixture.dir().delete(name);
       }
     } else if (!segment.equals("active")) {
-      log.roll();
+      log.rolls().roll();
     }
     log.append(Batches.keyed(-1, 0, 0, false, 1, "k", "v"), 1, AppendOrigin.COORDINATOR);
-    log.flushAndWait();
+    log.syncs().flushAndWait();
     if (segment.equals("older release")) {
       log.close(true);
       fixture.dir().delete("tidemark-txnindex-00000000000000000000");
@@ -65,7 +65,7 @@ class DamagedTxnIndexTest {
     if (segment.equals("active")) {
       log.close(true);
     }
-    LogSummary summary = log.summary();
+    LogSummary summary = log.files().summary();
     fixture.disk.processKill();
     assertThat(summary.matchesFiles(fixture.dir())).isTrue();
     switch (damage) {
@@ -96,8 +96,8 @@ class DamagedTxnIndexTest {
     abort(log, 1);
     log = fixture.openAfterCleanShutdown(log);
     abort(log, 2);
-    log.flushAndWait();
-    LogSummary summary = log.summary();
+    log.syncs().flushAndWait();
+    LogSummary summary = log.files().summary();
     fixture.disk.processKill();
     fixture.truncateFile(INDEX, 34);
 
@@ -109,9 +109,11 @@ class DamagedTxnIndexTest {
     PartitionLog log = fixture.open();
     for (int producer = 1; producer <= 3; producer++) {
       abort(log, producer);
-      log.flushAndWait();
+      log.syncs().flushAndWait();
       log.close(true);
-      assertThat(log.summary().matchesFiles(fixture.dir())).as("start %d", producer).isTrue();
+      assertThat(log.files().summary().matchesFiles(fixture.dir()))
+          .as("start %d", producer)
+          .isTrue();
       log = fixture.open(new LogOpenOptions(true, log.logEndOffset(), 0));
     }
   }
@@ -154,13 +156,13 @@ class DamagedTxnIndexTest {
         var opening = new LogOpenOptions(true, log.logEndOffset(), 0);
         log = PartitionLog.open(LogFixture.ID, folder, fixture.settings, opening, fixture.clock);
       } else if (producer == 2_100 && history.equals("truncated")) {
-        log.truncateTo(4_000);
-        log.flushAndWait();
+        log.truncation().truncateTo(4_000);
+        log.syncs().flushAndWait();
       }
     }
     bytesRead[0] = 0;
 
-    log.roll();
+    log.rolls().roll();
 
     assertThat(bytesRead[0]).isLessThan(40_000);
     assertThat(TxnIndexChecksum.unverified(folder, folder.list())).isEmpty();
@@ -178,8 +180,8 @@ class DamagedTxnIndexTest {
             LogOpenOptions.unknown(),
             fixture.clock);
     abort(log, 1);
-    log.roll();
-    log.flushAndWait();
+    log.rolls().roll();
+    log.syncs().flushAndWait();
     Cleaner cleaner = Passes.start(log);
     for (int steps = 0; cleaner.step(1 << 20) != Cleaner.Progress.SEGMENT_READY; steps++) {
       assertThat(steps).isLessThan(100);

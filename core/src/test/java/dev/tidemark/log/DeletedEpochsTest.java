@@ -20,7 +20,7 @@ class DeletedEpochsTest {
     fixture.settings = fixture.settings.withRetentionBytes(0);
     PartitionLog log = fixture.open();
     fixture.append(log, 1, VALUE);
-    log.flushAndWait();
+    log.syncs().flushAndWait();
     fixture.append(log, 2, VALUE);
     return log;
   }
@@ -37,25 +37,26 @@ class DeletedEpochsTest {
     fillDisk(fixture, log);
     fixture.disk.faults().capacityBytes(Long.MAX_VALUE);
 
-    assertThat(log.deleteOldSegments(2)).isEqualTo(1);
+    assertThat(log.retention().deleteOldSegments(2)).isEqualTo(1);
 
     PartitionLog reopened = fixture.openAfterKill(1);
     assertThat(reopened.logStartOffset()).isEqualTo(2);
-    assertThat(reopened.latestEpoch()).isEqualTo(2);
+    assertThat(reopened.epochs().latestEpoch()).isEqualTo(2);
   }
 
   @Test
   void retentionDeletesAnOutdatedEpochFileThatItHasNoSpaceToReplace() throws Exception {
     LogFixture fixture = new LogFixture();
     PartitionLog log = withUnsyncedEpoch(fixture);
-    log.roll();
+    log.rolls().roll();
     fixture.append(log, 3, VALUE);
     fillDisk(fixture, log);
 
-    assertThat(log.deleteOldSegments(2)).isEqualTo(1);
+    assertThat(log.retention().deleteOldSegments(2)).isEqualTo(1);
 
     fixture.disk.faults().capacityBytes(Long.MAX_VALUE);
-    assertThat(fixture.openAfterKill(1).trueEndOffsetForEpoch(2)).isEqualTo(new EpochEnd(2, 2));
+    assertThat(fixture.openAfterKill(1).epochs().trueEndOffsetForEpoch(2))
+        .isEqualTo(new EpochEnd(2, 2));
   }
 
   @Test
@@ -64,9 +65,9 @@ class DeletedEpochsTest {
       LogFixture fixture = new LogFixture();
       PartitionLog log = withUnsyncedEpoch(fixture);
       FakeShard shard = new FakeShard(fixture.clock, 1);
-      log.useBackground(shard);
+      log.files().useBackground(shard);
       for (int pass = 0; pass < 2; pass++) { // the first one rolls
-        log.deleteOldSegments(2);
+        log.retention().deleteOldSegments(2);
         shard.runAll();
       }
       assertThat(log.logStartOffset()).isEqualTo(2);
@@ -75,7 +76,7 @@ class DeletedEpochsTest {
 
       PartitionLog recovered = fixture.open(new LogOpenOptions(false, 1, 0));
       if (recovered.logEndOffset() == 2) {
-        assertThat(recovered.latestEpoch()).as("seed %d", seed).isEqualTo(2);
+        assertThat(recovered.epochs().latestEpoch()).as("seed %d", seed).isEqualTo(2);
       }
     }
   }

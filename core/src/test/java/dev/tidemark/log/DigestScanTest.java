@@ -46,8 +46,8 @@ class DigestScanTest {
 
     void compact() throws IOException {
       fixture.clock.advanceMs(600);
-      log.roll();
-      log.flushAndWait();
+      log.rolls().roll();
+      log.syncs().flushAndWait();
       if (Passes.decide(log, log.logEndOffset())) {
         Passes.run(log, Passes.BOUNDS);
       }
@@ -131,8 +131,8 @@ class DigestScanTest {
   void aLogHasNoDigestOfRecordsUntilItHasAppliedItsMark() throws Exception {
     Replica replica = new Replica(true);
     replica.append(plain("a", "1", "a", "2"));
-    replica.log.roll();
-    replica.log.flushAndWait();
+    replica.log.rolls().roll();
+    replica.log.syncs().flushAndWait();
     assertThat(Passes.decide(replica.log, 2)).isTrue();
     assertThat(replica.digest(Kind.RECORDS).status()).isEqualTo(Status.COMPACTING);
     replica.compact();

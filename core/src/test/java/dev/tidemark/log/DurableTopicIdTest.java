@@ -29,7 +29,7 @@ class DurableTopicIdTest {
     for (int seed = 0; seed < SEEDS; seed++) {
       LogFixture fixture = new LogFixture();
       fixture.append(fixture.open(), 1, "a");
-      fixture.openAfterKill(0).flushAndWait();
+      fixture.openAfterKill(0).syncs().flushAndWait();
       assertIdSurvives(fixture, seed);
     }
   }
@@ -40,7 +40,7 @@ class DurableTopicIdTest {
       LogFixture fixture = new LogFixture();
       PartitionLog log = fixture.openAfterCleanShutdown(fixture.open());
       fixture.append(log, 1, "a");
-      log.flushAndWait();
+      log.syncs().flushAndWait();
       assertIdSurvives(fixture, seed);
     }
   }
@@ -51,10 +51,11 @@ class DurableTopicIdTest {
       LogFixture fixture = new LogFixture();
       PartitionLog log = fixture.open();
       fixture.append(log, 1, "a");
-      LogSummary summary = requireNonNull(log.summary());
+      LogSummary summary = requireNonNull(log.files().summary());
       fixture.disk.processKill();
       PartitionLog.resume(
               LogFixture.ID, fixture.dir(), fixture.settings, summary, false, fixture.clock)
+          .syncs()
           .flushAndWait();
       assertIdSurvives(fixture, seed);
     }
@@ -68,12 +69,12 @@ class DurableTopicIdTest {
       fixture.append(log, 1, "a");
       fixture.disk.faults().failedSyncsDrop(true);
       fixture.disk.faults().failNext(Change.SYNC, seed % 3);
-      assertThatThrownBy(log::flushAndWait).isInstanceOf(IOException.class);
+      assertThatThrownBy(log.syncs()::flushAndWait).isInstanceOf(IOException.class);
       fixture.disk.processKill();
       if (seed % 2 == 0) {
-        fixture.open(LogOpenOptions.unknown().withRewrite()).flushAndWait();
+        fixture.open(LogOpenOptions.unknown().withRewrite()).syncs().flushAndWait();
       } else {
-        fixture.open().rewriteAndWait(0);
+        fixture.open().syncs().rewriteAndWait(0);
       }
       assertIdSurvives(fixture, seed);
     }

@@ -24,8 +24,8 @@ class EpochMarkerTest {
     fixture.append(log, 1, "a");
     fixture.clock.advanceMs(2_000);
     mark(log, 2);
-    assertThat(log.offsetForTimestamp(fixture.clock.wallMs(), 2)).isNull();
-    assertThat(log.deleteOldSegments(2)).isEqualTo(1);
+    assertThat(log.lookups().offsetForTimestamp(fixture.clock.wallMs(), 2)).isNull();
+    assertThat(log.retention().deleteOldSegments(2)).isEqualTo(1);
     assertThat(log.logStartOffset()).isEqualTo(2);
   }
 
@@ -38,7 +38,7 @@ class EpochMarkerTest {
     fixture.clock.advanceMs(2_000);
     log = fixture.openAfterCleanShutdown(log);
     fixture.append(log, 1, "b");
-    assertThat(log.segmentCount()).isEqualTo(2);
+    assertThat(log.files().segmentCount()).isEqualTo(2);
   }
 
   @Test

@@ -101,13 +101,13 @@ class EqualMarksTest {
   }
 
   private void roll(PartitionLog log) throws IOException {
-    log.roll();
+    log.rolls().roll();
     kafka.roll();
   }
 
   private void compact() throws Exception {
     applyMark(leader());
-    leader().flushAndWait();
+    leader().syncs().flushAndWait();
     if (!Passes.decide(leader(), leader().logEndOffset())) {
       return;
     }
@@ -139,7 +139,7 @@ class EqualMarksTest {
       switch (log.compaction().passes().need(log.logEndOffset())) {
         case TIME -> clock.advanceMs(500);
         case ROLL -> roll(log);
-        case FLUSH -> log.flushAndWait();
+        case FLUSH -> log.syncs().flushAndWait();
         case PASS -> Passes.run(log, new CleanerBounds(24L * (4 << random.nextInt(6)), 0.9, 256));
         case NOTHING, RECORDS -> throw new AssertionError("cannot apply " + mark);
       }

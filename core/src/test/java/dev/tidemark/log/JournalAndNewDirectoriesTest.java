@@ -20,7 +20,7 @@ class JournalAndNewDirectoriesTest {
     JournalFixture node = new JournalFixture(JOURNAL_BYTES);
     PartitionLog log = node.openAndWarm(0);
     node.write(log, "truncated");
-    log.truncateTo(2);
+    log.truncation().truncateTo(2);
     log.close(false);
 
     // A move to another log directory and back leaves a copy that has never used the journal.
@@ -51,7 +51,7 @@ class JournalAndNewDirectoriesTest {
     node.write(log, "creates the journal");
     node.write(log, "journaled");
 
-    assertThat(log.syncedEndOffset()).isLessThan(log.durableEndOffset());
+    assertThat(log.syncs().syncedEndOffset()).isLessThan(log.syncs().durableEndOffset());
   }
 
   private static PartitionLog openWithoutJournal(JournalFixture node, LogId id) throws Exception {

@@ -55,7 +55,7 @@ class JournalCrashTest {
     /** Returns false if the workload has fewer changes. */
     boolean check() throws Exception {
       for (int i = 0; i < LOGS; i++) {
-        node.open(i).useBackground(node.shard);
+        node.open(i).files().useBackground(node.shard);
         written.add(new ArrayList<>());
       }
       DiskFaults faults = node.disk.faults();
@@ -114,19 +114,20 @@ class JournalCrashTest {
     private void change(PartitionLog log, List<String> values, int kind, String value)
         throws Exception {
       if (kind == 0) {
-        log.roll();
+        log.rolls().roll();
       } else if (kind == 1 && log.logEndOffset() > log.logStartOffset()) {
         node.shard.runAll();
         if (log.failure() == null) {
           long end = log.logEndOffset() - 1;
-          log.flushAndWait();
+          log.syncs().flushAndWait();
           node.acknowledged.put(log.id(), end);
-          log.truncateTo(end);
+          log.truncation().truncateTo(end);
           values.remove((int) end);
         }
       } else if (kind == 2) {
-        log.advanceLogStartOffset(log.durableEndOffset(), log.durableEndOffset());
-        log.deleteOldSegments(log.durableEndOffset());
+        log.retention()
+            .advanceLogStartOffset(log.syncs().durableEndOffset(), log.syncs().durableEndOffset());
+        log.retention().deleteOldSegments(log.syncs().durableEndOffset());
       } else {
         values.add(value);
         try {

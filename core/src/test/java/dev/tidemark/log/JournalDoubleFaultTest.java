@@ -55,14 +55,14 @@ class JournalDoubleFaultTest {
     log.append(Batches.plain(node.shard.clock().wallMs(), tail), 0, AppendOrigin.CLIENT);
     node.disk.faults().failedSyncsDrop(true);
     node.disk.faults().failNext(DiskFaults.Change.SYNC, 0);
-    assertThatThrownBy(log::flushAndWait).isInstanceOf(IOException.class);
+    assertThatThrownBy(log.syncs()::flushAndWait).isInstanceOf(IOException.class);
     node.disk.processKill();
 
     long synced =
         JournalReplay.atStartup(node.data(), List.of(), any -> 0, true, Assertions::fail)
             .syncedEndOffsets()
             .get(id(0));
-    node.open(0).rewriteAndWait(synced);
+    node.open(0).syncs().rewriteAndWait(synced);
     node.restartAfterPowerLoss(1);
 
     assertThat(synced).isEqualTo(3);
@@ -78,11 +78,11 @@ class JournalDoubleFaultTest {
     node.write(log, "journaled");
     long bytes = log.sizeInBytes();
     log.append(Batches.plain(node.shard.clock().wallMs(), "flushed"), 0, AppendOrigin.CLIENT);
-    log.flushAndWait();
+    log.syncs().flushAndWait();
     if (evidence.equals("a later entry")) {
       node.write(log, "journaled too");
     } else {
-      StoredCheckpoints.write(node.data(), id(0), log.recoveryPoint());
+      StoredCheckpoints.write(node.data(), id(0), log.syncs().recoveryPoint());
     }
     node.disk.powerLoss(1);
     try (LogFile file =
@@ -103,8 +103,8 @@ class JournalDoubleFaultTest {
     node.write(log, "journaled");
     long bytes = log.sizeInBytes();
     log.append(Batches.plain(node.shard.clock().wallMs(), "flushed"), 0, AppendOrigin.CLIENT);
-    log.flushAndWait();
-    StoredCheckpoints.write(node.data(), id(0), log.recoveryPoint());
+    log.syncs().flushAndWait();
+    StoredCheckpoints.write(node.data(), id(0), log.syncs().recoveryPoint());
     node.disk.powerLoss(1);
     try (LogFile file =
         node.data().directory("orders-0").open(SEGMENT, Directory.OpenMode.READ_WRITE)) {
@@ -127,7 +127,7 @@ class JournalDoubleFaultTest {
     PartitionLog log = node.openAndWarm(0);
     node.write(log, "truncated");
     log.updateConfig(LogConfig.defaults());
-    log.truncateTo(2);
+    log.truncation().truncateTo(2);
 
     node.disk.processKill();
     node.start();
@@ -140,6 +140,7 @@ class JournalDoubleFaultTest {
     JournalFixture node = startWithUnrestoredLog();
     Directory dir = node.data().directory(id(1).dirName());
     PartitionLog.open(id(1), dir, node.config, LogOpenOptions.unknown(), node.shard.clock())
+        .truncation()
         .truncateTo(2);
 
     node.restartAfterPowerLoss(2);
@@ -151,10 +152,10 @@ class JournalDoubleFaultTest {
   void aRepeatedReplayDoesNotTakeAnInterruptedTruncationForALoss() throws Exception {
     JournalFixture node = new JournalFixture(LARGE);
     PartitionLog log = node.openAndWarm(0);
-    log.roll();
-    log.flushAndWait();
+    log.rolls().roll();
+    log.syncs().flushAndWait();
     node.write(log, "truncated");
-    FlushTask unused = log.truncateToAsync(1, null);
+    FlushTask unused = log.truncation().truncateToAsync(1, null);
     node.disk.processKill();
     JournalReplay.Outcome first =
         JournalReplay.atStartup(node.data(), List.of(), any -> 0, true, Assertions::fail);
@@ -174,7 +175,7 @@ class JournalDoubleFaultTest {
     node.shard.advance(5_000);
     node.write(log, "flushed");
     node.write(log, "flushed too");
-    assertThat(log.syncedEndOffset()).isEqualTo(log.logEndOffset());
+    assertThat(log.syncs().syncedEndOffset()).isEqualTo(log.logEndOffset());
 
     node.logDir.journal().restore(id(0));
     assertThat(values(node.open(0))).endsWith("first");
@@ -182,7 +183,7 @@ class JournalDoubleFaultTest {
     node.write(log, "creates the journal");
     node.write(log, "journaled");
 
-    assertThat(log.syncedEndOffset()).isLessThan(log.durableEndOffset());
+    assertThat(log.syncs().syncedEndOffset()).isLessThan(log.syncs().durableEndOffset());
   }
 
   @Test
@@ -192,7 +193,7 @@ class JournalDoubleFaultTest {
     for (int i = 0; i < 20; i++) {
       node.shard.hold(Journal.QUEUE);
       node.write(log, "truncated before it is copied");
-      log.truncateTo(2);
+      log.truncation().truncateTo(2);
       node.shard.release();
       node.shard.runAll();
     }
@@ -200,7 +201,7 @@ class JournalDoubleFaultTest {
 
     node.write(log, "journaled");
 
-    assertThat(log.syncedEndOffset()).isLessThan(log.durableEndOffset());
+    assertThat(log.syncs().syncedEndOffset()).isLessThan(log.syncs().durableEndOffset());
   }
 
   @ParameterizedTest

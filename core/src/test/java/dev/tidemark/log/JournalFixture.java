@@ -109,14 +109,15 @@ final class JournalFixture implements Journal.Port {
   void append(PartitionLog log, ByteBuffer batch) throws Exception {
     log.append(batch, 0, AppendOrigin.CLIENT);
     boolean isJournaling =
-        log.syncInJournal(
-            isDurable -> {
-              if (isDurable) {
-                acknowledge(log);
-              } else {
-                flush(log);
-              }
-            });
+        log.syncs()
+            .syncInJournal(
+                isDurable -> {
+                  if (isDurable) {
+                    acknowledge(log);
+                  } else {
+                    flush(log);
+                  }
+                });
     if (!isJournaling) {
       flush(log);
     }
@@ -127,7 +128,7 @@ final class JournalFixture implements Journal.Port {
       return;
     }
     try {
-      FlushTask task = log.flush();
+      FlushTask task = log.syncs().flush();
       shard.run(FLUSHES, task, Reply.of(task::succeed, task::fail, () -> acknowledge(log)));
     } catch (IOException e) {
       assertThat(log.failure()).isNotNull();
@@ -135,7 +136,7 @@ final class JournalFixture implements Journal.Port {
   }
 
   private void acknowledge(PartitionLog log) {
-    acknowledged.put(log.id(), log.durableEndOffset());
+    acknowledged.put(log.id(), log.syncs().durableEndOffset());
   }
 
   static List<String> values(PartitionLog log) throws Exception {

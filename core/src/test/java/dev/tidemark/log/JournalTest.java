@@ -38,7 +38,7 @@ class JournalTest {
     long syncs = node.disk.faults().syncs();
     for (PartitionLog log : node.logs) {
       node.append(log, "shared");
-      assertThat(log.durableEndOffset()).isEqualTo(2);
+      assertThat(log.syncs().durableEndOffset()).isEqualTo(2);
     }
     node.shard.runAll();
 
@@ -77,10 +77,10 @@ class JournalTest {
     JournalFixture node = new JournalFixture(LARGE);
     PartitionLog log = node.openAndWarm(0);
     node.write(log, "journaled");
-    assertThat(log.syncedEndOffset()).isEqualTo(2);
+    assertThat(log.syncs().syncedEndOffset()).isEqualTo(2);
 
     node.shard.advance(30_000);
-    assertThat(log.syncedEndOffset()).isEqualTo(3);
+    assertThat(log.syncs().syncedEndOffset()).isEqualTo(3);
     assertThat(node.shard.timers().size()).as("an idle journal has no timer").isZero();
   }
 
@@ -95,10 +95,10 @@ class JournalTest {
     for (int i = 0; i < 50; i++) {
       node.write(log, "value " + i);
       node.shard.advance(100);
-      assertThat(log.durableEndOffset()).isEqualTo(log.logEndOffset());
+      assertThat(log.syncs().durableEndOffset()).isEqualTo(log.logEndOffset());
     }
 
-    assertThat(log.syncedEndOffset()).isEqualTo(log.logEndOffset());
+    assertThat(log.syncs().syncedEndOffset()).isEqualTo(log.logEndOffset());
     assertThat(node.data().size(FILE)).isLessThanOrEqualTo(SMALL);
     node.restartAfterPowerLoss(1);
     assertThat(values(node.open(0))).endsWith("only in the journal");
@@ -119,7 +119,7 @@ class JournalTest {
     node.shard.advance(60_000);
 
     node.write(log, "journaled again");
-    assertThat(log.syncedEndOffset()).isLessThan(log.durableEndOffset());
+    assertThat(log.syncs().syncedEndOffset()).isLessThan(log.syncs().durableEndOffset());
   }
 
   @ParameterizedTest
@@ -133,11 +133,11 @@ class JournalTest {
     node.disk.faults().failNext(failing, 0);
     node.shard.runAll();
     assertThat(log.failure()).isNull();
-    assertThat(log.syncedEndOffset()).isEqualTo(4);
+    assertThat(log.syncs().syncedEndOffset()).isEqualTo(4);
 
     node.shard.advance(5_000);
     node.write(log, "after");
-    assertThat(log.syncedEndOffset()).isEqualTo(4);
+    assertThat(log.syncs().syncedEndOffset()).isEqualTo(4);
     node.restartAfterPowerLoss(1);
     assertThat(values(node.open(0))).endsWith("before", "during", "after");
     assertThat(node.expectedEnd(0)).isZero();
@@ -148,8 +148,8 @@ class JournalTest {
     JournalFixture node = new JournalFixture(LARGE);
     PartitionLog log = node.openAndWarm(0);
     node.write(log, "acknowledged");
-    log.releaseIdleFiles();
-    log.releaseIdleFiles();
+    log.files().releaseIdleFiles();
+    log.files().releaseIdleFiles();
     node.disk.dropUnsyncedPages(log.dir().path() + "/" + SEGMENT);
     node.shard.advance(40_000);
     assertThat(log.failure()).contains("write-back failed");
@@ -168,7 +168,7 @@ class JournalTest {
     node.write(log, "kept");
     node.write(log, "truncated");
     node.write(log, "truncated too");
-    log.truncateTo(3);
+    log.truncation().truncateTo(3);
     node.write(log, "new");
 
     node.restartAfterPowerLoss(1);
@@ -180,10 +180,10 @@ class JournalTest {
   void aReplayDoesNotFillASegmentThatReplacedOneOfTheSameName() throws Exception {
     JournalFixture node = new JournalFixture(LARGE);
     PartitionLog log = node.openAndWarm(0);
-    log.roll();
-    log.flushAndWait();
+    log.rolls().roll();
+    log.syncs().flushAndWait();
     node.write(log, "truncated");
-    FlushTask unused = log.truncateFullyAndStartAtAsync(2);
+    FlushTask unused = log.truncation().truncateFullyAndStartAtAsync(2);
 
     node.disk.processKill();
     node.start();
@@ -251,7 +251,7 @@ class JournalTest {
     assertThatThrownBy(() -> node.logDir.journal().requireRestored(id(0)))
         .hasMessageContaining("cannot be restored from the journal");
     node.logDir.journal().requireRestored(id(1));
-    node.open(1).truncateTo(2);
+    node.open(1).truncation().truncateTo(2);
 
     node.restartAfterPowerLoss(2);
     assertThat(values(node.open(0))).endsWith("first");

@@ -40,14 +40,14 @@ class LogBoundaryTest {
       assertThat(isEmptyAt(log, 0)).isTrue();
       outOfRange(log, 1);
       outOfRange(log, -1);
-      assertThat(log.offsetForTimestamp(0, 0)).isNull();
-      assertThat(log.maxTimestamp(0)).isNull();
-      log.advanceLogStartOffset(0, 0);
+      assertThat(log.lookups().offsetForTimestamp(0, 0)).isNull();
+      assertThat(log.lookups().maxTimestamp(0)).isNull();
+      log.retention().advanceLogStartOffset(0, 0);
       PartitionLog empty = log;
-      assertThatThrownBy(() -> empty.advanceLogStartOffset(1, 0))
+      assertThatThrownBy(() -> empty.retention().advanceLogStartOffset(1, 0))
           .isInstanceOf(LogOffsetOutOfRangeException.class);
-      assertThat(log.deleteOldSegments(0)).isZero();
-      log.roll();
+      assertThat(log.retention().deleteOldSegments(0)).isZero();
+      log.rolls().roll();
       assertThat(log.logEndOffset()).isZero();
       log = fixture.openAfterCleanShutdown(log);
     }
@@ -62,13 +62,14 @@ class LogBoundaryTest {
     assertThat(basesFrom(log, 0)).containsExactly(0L);
     assertThat(isEmptyAt(log, 1)).isTrue();
     outOfRange(log, 2);
-    assertThat(log.offsetForTimestamp(timeMs, 1)).isEqualTo(new TimestampedOffset(timeMs, 0, 1));
-    assertThat(log.offsetForTimestamp(timeMs + 1, 1)).isNull();
-    log.advanceLogStartOffset(1, 1);
+    assertThat(log.lookups().offsetForTimestamp(timeMs, 1))
+        .isEqualTo(new TimestampedOffset(timeMs, 0, 1));
+    assertThat(log.lookups().offsetForTimestamp(timeMs + 1, 1)).isNull();
+    log.retention().advanceLogStartOffset(1, 1);
     outOfRange(log, 0);
     assertThat(isEmptyAt(log, 1)).isTrue();
-    assertThat(log.offsetForTimestamp(timeMs, 1)).isNull();
-    assertThat(log.maxTimestamp(1)).isNull();
+    assertThat(log.lookups().offsetForTimestamp(timeMs, 1)).isNull();
+    assertThat(log.lookups().maxTimestamp(1)).isNull();
     assertThat(fixture.append(log, 1, "b").baseOffset()).isEqualTo(1);
     assertThat(basesFrom(log, 1)).containsExactly(1L);
   }
@@ -86,9 +87,9 @@ class LogBoundaryTest {
                 new SimpleRecord(now + 1, value))
             .buffer();
     log.append(batch, 1, AppendOrigin.CLIENT);
-    log.advanceLogStartOffset(1, 3);
+    log.retention().advanceLogStartOffset(1, 3);
 
-    assertThat(log.maxTimestamp(3)).isEqualTo(new TimestampedOffset(now + 1, 2, 1));
+    assertThat(log.lookups().maxTimestamp(3)).isEqualTo(new TimestampedOffset(now + 1, 2, 1));
   }
 
   @Test
@@ -108,10 +109,10 @@ class LogBoundaryTest {
         MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(now, key, key)).buffer(),
         1,
         AppendOrigin.CLIENT);
-    log.roll();
+    log.rolls().roll();
     fixture.compact(log);
 
-    assertThat(log.maxTimestamp(2)).isEqualTo(new TimestampedOffset(now, 1, 1));
+    assertThat(log.lookups().maxTimestamp(2)).isEqualTo(new TimestampedOffset(now, 1, 1));
   }
 
   @Test
@@ -120,11 +121,11 @@ class LogBoundaryTest {
     long timeMs = fixture.clock.wallMs();
     fixture.append(log, 1, "a", "b", "c");
     fixture.append(log, 1, "d");
-    log.advanceLogStartOffset(1, 4);
+    log.retention().advanceLogStartOffset(1, 4);
     for (int run = 0; run < 2; run++) {
       outOfRange(log, 0);
       assertThat(basesFrom(log, 1)).containsExactly(0L, 3L);
-      assertThat(log.offsetForTimestamp(timeMs, 4))
+      assertThat(log.lookups().offsetForTimestamp(timeMs, 4))
           .as("a record that was deleted is not found by its time")
           .isEqualTo(new TimestampedOffset(timeMs, 1, 1));
       log = fixture.openAfterCleanShutdown(log);
@@ -138,7 +139,7 @@ class LogBoundaryTest {
     log.appendReplicated(fixture.replicated(5, 1, "a"));
     fixture.clock.advanceMs(10);
     log.appendReplicated(fixture.replicated(100, 2, "b", "c"));
-    log.roll();
+    log.rolls().roll();
     fixture.clock.advanceMs(10);
     log.appendReplicated(fixture.replicated(1000, 2, "d"));
     for (int run = 0; run < 2; run++) {
@@ -148,11 +149,11 @@ class LogBoundaryTest {
       assertThat(basesFrom(log, 102)).containsExactly(1000L);
       assertThat(basesFrom(log, 999)).containsExactly(1000L);
       assertThat(isEmptyAt(log, 1001)).isTrue();
-      assertThat(log.offsetForTimestamp(fixture.clock.wallMs(), 1001))
+      assertThat(log.lookups().offsetForTimestamp(fixture.clock.wallMs(), 1001))
           .isEqualTo(new TimestampedOffset(fixture.clock.wallMs(), 1000, 2));
       log = fixture.openAfterCleanShutdown(log);
     }
-    log.advanceLogStartOffset(50, 1001);
+    log.retention().advanceLogStartOffset(50, 1001);
     assertThat(basesFrom(log, 50)).containsExactly(100L, 1000L);
     assertThat(basesFrom(fixture.openAfterKill(0), 50)).containsExactly(100L, 1000L);
   }
@@ -174,7 +175,8 @@ class LogBoundaryTest {
         assertThat(basesFrom(log, bases.get(i) + 1)).isEqualTo(bases.subList(i, bases.size()));
         assertThat(basesFrom(log, bases.get(i) - 1)).isEqualTo(bases.subList(i, bases.size()));
       }
-      assertThat(log.offsetForTimestamp(fixture.clock.wallMs(), log.logEndOffset()).offset())
+      assertThat(
+              log.lookups().offsetForTimestamp(fixture.clock.wallMs(), log.logEndOffset()).offset())
           .isEqualTo(1L << 40);
       log =
           run == 0
@@ -194,16 +196,18 @@ class LogBoundaryTest {
     log.append(Batches.plain(now - 500, "b"), 1, AppendOrigin.CLIENT);
     log.append(Batches.plain(now - 5000, "c"), 1, AppendOrigin.CLIENT);
     for (int run = 0; run < 2; run++) {
-      assertThat(log.offsetForTimestamp(now - 9999, 3).offset()).isZero();
-      assertThat(log.offsetForTimestamp(now, 3).offset()).isZero();
-      assertThat(log.offsetForTimestamp(now + 1, 3)).isNull();
-      assertThat(log.maxTimestamp(3)).isEqualTo(new TimestampedOffset(now, 0, 1));
+      assertThat(log.lookups().offsetForTimestamp(now - 9999, 3).offset()).isZero();
+      assertThat(log.lookups().offsetForTimestamp(now, 3).offset()).isZero();
+      assertThat(log.lookups().offsetForTimestamp(now + 1, 3)).isNull();
+      assertThat(log.lookups().maxTimestamp(3)).isEqualTo(new TimestampedOffset(now, 0, 1));
       log = fixture.openAfterCleanShutdown(log);
     }
     fixture.clock.advanceMs(1000);
-    assertThat(log.deleteOldSegments(3)).as("the newest is not older than that yet").isZero();
+    assertThat(log.retention().deleteOldSegments(3))
+        .as("the newest is not older than that yet")
+        .isZero();
     fixture.clock.advanceMs(1);
-    assertThat(log.deleteOldSegments(3)).isEqualTo(1);
+    assertThat(log.retention().deleteOldSegments(3)).isEqualTo(1);
     assertThat(log.logStartOffset()).isEqualTo(3);
   }
 
@@ -214,10 +218,10 @@ class LogBoundaryTest {
     long future = fixture.clock.wallMs() + 3_000_000;
     log.append(Batches.plain(future, "a"), 1, AppendOrigin.CLIENT);
     fixture.clock.advanceMs(2_000_000);
-    assertThat(log.deleteOldSegments(1)).isZero();
-    assertThat(log.offsetForTimestamp(fixture.clock.wallMs(), 1).offset()).isZero();
+    assertThat(log.retention().deleteOldSegments(1)).isZero();
+    assertThat(log.lookups().offsetForTimestamp(fixture.clock.wallMs(), 1).offset()).isZero();
     fixture.clock.advanceMs(1_001_001);
-    assertThat(log.deleteOldSegments(1)).isEqualTo(1);
+    assertThat(log.retention().deleteOldSegments(1)).isEqualTo(1);
   }
 
   @Test
@@ -227,15 +231,15 @@ class LogBoundaryTest {
     fixture.append(log, 1, "a", "b", "c");
     fixture.append(log, 2, "d");
     fixture.clock.advanceMs(1001);
-    assertThat(log.deleteOldSegments(4)).isEqualTo(1);
+    assertThat(log.retention().deleteOldSegments(4)).isEqualTo(1);
     for (int run = 0; run < 3; run++) {
       assertThat(log.logStartOffset()).isEqualTo(4);
       assertThat(log.logEndOffset()).isEqualTo(4);
       assertThat(isEmptyAt(log, 4)).isTrue();
       outOfRange(log, 3);
       outOfRange(log, 5);
-      assertThat(log.maxTimestamp(4)).isNull();
-      assertThat(log.deleteOldSegments(4)).isZero();
+      assertThat(log.lookups().maxTimestamp(4)).isNull();
+      assertThat(log.retention().deleteOldSegments(4)).isZero();
       log = run == 0 ? fixture.openAfterCleanShutdown(log) : fixture.openAfterKill(0);
     }
     assertThat(fixture.append(log, 2, "e").baseOffset()).isEqualTo(4);
@@ -248,10 +252,10 @@ class LogBoundaryTest {
     PartitionLog log = fixture.open();
     fixture.append(log, 1, "a");
     fixture.append(log, 1, "b");
-    assertThat(log.segmentCount()).isEqualTo(1);
+    assertThat(log.files().segmentCount()).isEqualTo(1);
     fixture.append(log, 1, "c");
-    assertThat(log.segmentCount()).isEqualTo(2);
+    assertThat(log.files().segmentCount()).isEqualTo(2);
     fixture.append(log, 1, "dd");
-    assertThat(log.segmentCount()).isEqualTo(3);
+    assertThat(log.files().segmentCount()).isEqualTo(3);
   }
 }

@@ -73,8 +73,8 @@ class LogCompactionTest {
   }
 
   private boolean compact(long highWatermark, CleanerBounds bounds) throws Exception {
-    log.roll();
-    log.flushAndWait();
+    log.rolls().roll();
+    log.syncs().flushAndWait();
     if (!Passes.decide(log, highWatermark)) {
       return false;
     }
@@ -214,12 +214,12 @@ class LogCompactionTest {
   void compactionStopsAtTheHighWatermarkAndLaterRecordsReplaceNothing() throws Exception {
     // KAFKA-13194
     append("a", "1", "b", "1");
-    log.roll();
+    log.rolls().roll();
     append("a", "2");
-    log.roll();
+    log.rolls().roll();
     append("b", "2");
-    log.roll();
-    log.flushAndWait();
+    log.rolls().roll();
+    log.syncs().flushAndWait();
     assertThat(log.compaction().dirtySection(0)).isNull();
     assertThat(log.compaction().dirtySection(1)).isNull(); // within a segment
     assertThat(log.compaction().dirtySection(2).endOffsetExclusive()).isEqualTo(2);
@@ -259,10 +259,10 @@ class LogCompactionTest {
   void abortedRecordsStayUntilTheirMarkerIsCommittedEvenAfterARestart() throws Exception {
     inTransaction(7, 0, "a", "aborted");
     append("b", "1");
-    log.roll();
+    log.rolls().roll();
     end(7, false);
-    log.flushAndWait();
-    LogSummary summary = log.summary();
+    log.syncs().flushAndWait();
+    LogSummary summary = log.files().summary();
     fixture.disk.processKill();
     log =
         PartitionLog.resume(
@@ -298,10 +298,10 @@ class LogCompactionTest {
   @Test
   void aLogStartInTheActiveSegmentOrBeyondTheDirtySectionDoesNotBlockCompaction() throws Exception {
     append("a", "1");
-    log.roll();
+    log.rolls().roll();
     append("a", "2");
     append("a", "3");
-    log.advanceLogStartOffset(2, 3);
+    log.retention().advanceLogStartOffset(2, 3);
     assertThat(log.compaction().dirtySection(3)).isNull();
     append("a", "4", "b", "1");
     assertThat(compact()).isTrue();
@@ -311,12 +311,12 @@ class LogCompactionTest {
   @Test
   void segmentsWithDistantOffsetsAreNotMerged() throws Exception {
     log.appendReplicated(fixture.replicated(0, 1, "a"));
-    log.roll();
+    log.rolls().roll();
     long far = 3L << 31;
     log.appendReplicated(fixture.replicated(far, 1, "b"));
     compact();
     assertThat(LogFixture.bases(log)).containsExactly(0L, far);
-    assertThat(log.segmentCount()).isEqualTo(3);
+    assertThat(log.files().segmentCount()).isEqualTo(3);
   }
 
   @Test
@@ -326,12 +326,12 @@ class LogCompactionTest {
     for (int i = 0; i < 60; i++) {
       append("k" + i % 3, "v" + i);
     }
-    assertThat(log.segmentCount()).isGreaterThan(6);
+    assertThat(log.files().segmentCount()).isGreaterThan(6);
     compact();
     assertThat(records()).hasSize(3).contains("59 k2=v59");
     append("q", "1");
     compact();
-    assertThat(log.segmentCount()).isLessThan(5);
+    assertThat(log.files().segmentCount()).isLessThan(5);
   }
 
   @Test
@@ -339,8 +339,8 @@ class LogCompactionTest {
     for (int i = 0; i < 200; i++) {
       append("k" + i % 50, "v" + i);
     }
-    log.roll();
-    log.flushAndWait();
+    log.rolls().roll();
+    log.syncs().flushAndWait();
     CleanerBounds tight = new CleanerBounds(24 * 20, 0.9, 256);
     int passes = 0;
     while (compact(log.logEndOffset(), tight)) {
@@ -399,7 +399,7 @@ class LogCompactionTest {
     append("e", "1");
     compact();
     log.manifest().commit();
-    log.truncateTo(2);
+    log.truncation().truncateTo(2);
     log.append(
         Batches.keyed(-1, 0, 0, false, 0, "d", "1", "d", "2", "a", null), 2, AppendOrigin.CLIENT);
     if (isKilled) {
@@ -414,8 +414,8 @@ class LogCompactionTest {
     fixture.settings = fixture.settings.withMinCompactionLagMs(1000).withMaxCompactionLagMs(5000);
     log.updateConfig(fixture.settings);
     append("a", "1");
-    log.roll();
-    log.flushAndWait();
+    log.rolls().roll();
+    log.syncs().flushAndWait();
     assertThat(log.compaction().dirtySection(1)).isNull();
     fixture.clock.advanceMs(1000);
     assertThat(log.compaction().dirtySection(1)).isNotNull();
@@ -428,17 +428,17 @@ class LogCompactionTest {
   @Test
   void aSegmentDeletedDuringCompactionIsNotRestored() throws Exception {
     append("a", "1");
-    log.roll();
+    log.rolls().roll();
     append("b", "1");
-    log.roll();
-    log.flushAndWait();
+    log.rolls().roll();
+    log.syncs().flushAndWait();
     Cleaner cleaner = Passes.start(log);
-    log.advanceLogStartOffset(1, 2);
+    log.retention().advanceLogStartOffset(1, 2);
     Cleaner.Progress now = cleaner.step(1 << 20);
     while (now == Cleaner.Progress.MORE) {
       now = cleaner.step(1 << 20);
     }
-    assertThat(log.deleteOldSegments(2)).isEqualTo(1);
+    assertThat(log.retention().deleteOldSegments(2)).isEqualTo(1);
     assertThat(Passes.swapIn(log, cleaner)).isFalse();
     cleaner.abandon();
     assertThat(fixture.dir().list()).noneMatch(name -> name.endsWith(".cleaned"));
@@ -449,8 +449,8 @@ class LogCompactionTest {
   void aDamagedBatchStopsTheCompactionAndChangesNothing() throws Exception {
     append("a", "1");
     append("a", "2");
-    log.roll();
-    log.flushAndWait();
+    log.rolls().roll();
+    log.syncs().flushAndWait();
     for (int position = 0; position < 140; position++) {
       boolean leaderEpoch = position % 70 >= 12 && position % 70 < 16; // no CRC covers it
       fixture.disk.rot(LogFixture.ID.dirName() + "/00000000000000000000.log", position);
@@ -496,7 +496,7 @@ class LogCompactionTest {
       log.append(EpochMarker.of(1, 1), 1, AppendOrigin.COORDINATOR);
       append("k", "old");
       append("k", "new".repeat(100 << round));
-      log.roll();
+      log.rolls().roll();
       assertThat(compact()).isTrue();
       fixture.clock.advanceMs(2 * DELETE_RETENTION_MS);
     }
@@ -507,16 +507,16 @@ class LogCompactionTest {
   void aSegmentThatWasTruncatedAndGrewAgainIsNotReplacedByItsOldRecords() throws Exception {
     append("a", "1");
     append("b", "1");
-    log.roll();
-    log.flushAndWait();
+    log.rolls().roll();
+    log.syncs().flushAndWait();
     Cleaner cleaner = Passes.start(log);
     while (cleaner.step(1 << 20) == Cleaner.Progress.MORE) {
       assertThat(log.compaction().passes().hasSourcesOf(cleaner)).isTrue();
     }
-    log.truncateTo(1);
+    log.truncation().truncateTo(1);
     append("b", "2");
-    log.roll();
-    log.flushAndWait();
+    log.rolls().roll();
+    log.syncs().flushAndWait();
     assertThat(Passes.swapIn(log, cleaner)).isFalse();
     assertThat(records()).containsExactly("0 a=1", "1 b=2");
   }
@@ -526,7 +526,7 @@ class LogCompactionTest {
     append("a", "1");
     append("a", "2");
     compact();
-    log.truncateFullyAndStartAt(0);
+    log.truncation().truncateFullyAndStartAt(0);
     append("b", "1");
     assertThat(records()).containsExactly("0 b=1");
   }
@@ -554,12 +554,12 @@ class LogCompactionTest {
       other.settings = other.settings.withCompact(true).withSegmentBytes(1024);
       PartitionLog before = other.open();
       before.append(Batches.keyed(7, 0, 0, true, 0, "a", value), 1, AppendOrigin.COORDINATOR);
-      before.roll();
+      before.rolls().roll();
       before.append(Batches.marker(7, 0, true, 0, 0), 1, AppendOrigin.COORDINATOR);
       before.append(Batches.keyed(-1, 0, 0, false, 0, "b", "old"), 1, AppendOrigin.CLIENT);
       before.append(Batches.keyed(-1, 0, 0, false, 0, "b", value), 1, AppendOrigin.CLIENT);
-      before.roll();
-      before.flushAndWait();
+      before.rolls().roll();
+      before.syncs().flushAndWait();
       other.disk.faults().failAt(other.disk.faults().changes() + change);
       isInterrupted = catchThrowable(() -> other.compact(before)) != null;
       other.disk.faults().failAt(-1);

@@ -16,23 +16,23 @@ class LogEpochTest {
   void aLeaderWithoutRecordsStillEndsThePreviousEpoch() throws Exception {
     // KAFKA-7415
     PartitionLog log = fixture.open();
-    log.assignEpochStart(4);
+    log.epochs().assignEpochStart(4);
     fixture.append(log, 4, "a", "b");
-    log.assignEpochStart(5);
-    log.assignEpochStart(6);
+    log.epochs().assignEpochStart(5);
+    log.epochs().assignEpochStart(6);
     fixture.append(log, 6, "c");
-    assertThat(log.endOffsetForEpoch(4)).isEqualTo(new EpochEnd(4, 2));
-    assertThat(log.endOffsetForEpoch(6)).isEqualTo(new EpochEnd(6, 3));
-    assertThat(log.endOffsetForEpoch(7)).isEqualTo(EpochEnd.UNDEFINED);
-    assertThat(log.endOffsetForEpoch(-1)).isEqualTo(EpochEnd.UNDEFINED);
+    assertThat(log.epochs().endOffsetForEpoch(4)).isEqualTo(new EpochEnd(4, 2));
+    assertThat(log.epochs().endOffsetForEpoch(6)).isEqualTo(new EpochEnd(6, 3));
+    assertThat(log.epochs().endOffsetForEpoch(7)).isEqualTo(EpochEnd.UNDEFINED);
+    assertThat(log.epochs().endOffsetForEpoch(-1)).isEqualTo(EpochEnd.UNDEFINED);
   }
 
   @Test
   void anEpochBeforeTheFirstKnownOneEndsWhereThatOneStarts() throws Exception {
     PartitionLog log = fixture.open(new LogOpenOptions(true, 10, 10));
-    log.assignEpochStart(5);
+    log.epochs().assignEpochStart(5);
     fixture.append(log, 5, "a");
-    assertThat(log.endOffsetForEpoch(4)).isEqualTo(new EpochEnd(4, 10));
+    assertThat(log.epochs().endOffsetForEpoch(4)).isEqualTo(new EpochEnd(4, 10));
   }
 
   @Test
@@ -41,9 +41,9 @@ class LogEpochTest {
     fixture.append(log, 0, "a");
     fixture.append(log, 3, "b");
     fixture.append(log, 7, "c");
-    assertThat(log.endOffsetForEpoch(5)).isEqualTo(new EpochEnd(3, 2));
-    assertThat(log.endOffsetForEpoch(0)).isEqualTo(new EpochEnd(0, 1));
-    assertThat(log.epochForOffset(1)).isEqualTo(3);
+    assertThat(log.epochs().endOffsetForEpoch(5)).isEqualTo(new EpochEnd(3, 2));
+    assertThat(log.epochs().endOffsetForEpoch(0)).isEqualTo(new EpochEnd(0, 1));
+    assertThat(log.epochs().epochForOffset(1)).isEqualTo(3);
   }
 
   @Test
@@ -51,10 +51,10 @@ class LogEpochTest {
     // KAFKA-10706
     PartitionLog log = fixture.open();
     fixture.append(log, 1, "a");
-    log.assignEpochStart(2);
-    assertThat(log.latestEpoch()).isEqualTo(2);
-    log.truncateTo(1);
-    assertThat(log.latestEpoch()).isEqualTo(1);
+    log.epochs().assignEpochStart(2);
+    assertThat(log.epochs().latestEpoch()).isEqualTo(2);
+    log.truncation().truncateTo(1);
+    assertThat(log.epochs().latestEpoch()).isEqualTo(1);
     assertThat(log.logEndOffset()).isEqualTo(1);
   }
 
@@ -63,15 +63,17 @@ class LogEpochTest {
     // KAFKA-10432
     PartitionLog log = fixture.open();
     fixture.append(log, 0, "a", "b");
-    log.flushAndWait();
+    log.syncs().flushAndWait();
     fixture.dir().delete(FileNames.EPOCHS);
     PartitionLog again = fixture.openAfterKill(0);
-    assertThat(again.epochStarts()).containsExactly(new EpochStart(0, 0));
+    assertThat(again.epochs().epochStarts()).containsExactly(new EpochStart(0, 0));
 
     again.close(true);
     fixture.dir().delete(FileNames.EPOCHS);
     PartitionLog started = fixture.open(new LogOpenOptions(false, 0, 1));
-    assertThat(started.epochStarts()).as("from its start on").containsExactly(new EpochStart(0, 1));
+    assertThat(started.epochs().epochStarts())
+        .as("from its start on")
+        .containsExactly(new EpochStart(0, 1));
   }
 
   @Test
@@ -79,12 +81,13 @@ class LogEpochTest {
     PartitionLog log = fixture.open();
     fixture.append(log, 1, "a", "b");
     fixture.append(log, 2, "c");
-    log.advanceLogStartOffset(2, 3);
+    log.retention().advanceLogStartOffset(2, 3);
     log.close(
         true); // writes the epochs from the new start; the log start offset is never checkpointed
     PartitionLog again = fixture.openAfterKill(3);
     assertThat(again.logStartOffset()).isZero();
-    assertThat(again.epochStarts()).containsExactly(new EpochStart(1, 0), new EpochStart(2, 2));
+    assertThat(again.epochs().epochStarts())
+        .containsExactly(new EpochStart(1, 0), new EpochStart(2, 2));
   }
 
   @Test
@@ -95,14 +98,14 @@ class LogEpochTest {
     for (int epoch = 0; epoch < 6; epoch++) {
       fixture.append(log, epoch, "some text of this length", "and more");
     }
-    log.flushAndWait();
+    log.syncs().flushAndWait();
     byte[] whole = fixture.dir().readAll(FileNames.EPOCHS);
     for (int bytes = 0; bytes < whole.length; bytes++) {
       log.close(true);
       fixture.truncateFile(FileNames.EPOCHS, bytes);
       log = fixture.open(new LogOpenOptions(true, 12, 0));
-      assertThat(log.epochStarts()).hasSize(6).startsWith(new EpochStart(0, 0));
-      assertThat(log.endOffsetForEpoch(3)).isEqualTo(new EpochEnd(3, 8));
+      assertThat(log.epochs().epochStarts()).hasSize(6).startsWith(new EpochStart(0, 0));
+      assertThat(log.epochs().endOffsetForEpoch(3)).isEqualTo(new EpochEnd(3, 8));
     }
     assertThat(new String(whole, StandardCharsets.UTF_8)).startsWith("0\n6\n0 0\n1 2\n");
   }
@@ -116,7 +119,8 @@ class LogEpochTest {
     fixture.truncateFile(FileNames.EPOCHS, 0);
     fixture.overwrite(FileNames.EPOCHS, 0, "0\n1\n2 0\n".getBytes(StandardCharsets.UTF_8));
     PartitionLog again = fixture.openAfterKill(0);
-    assertThat(again.epochStarts()).containsExactly(new EpochStart(1, 0), new EpochStart(2, 1));
+    assertThat(again.epochs().epochStarts())
+        .containsExactly(new EpochStart(1, 0), new EpochStart(2, 1));
   }
 
   @Test
@@ -124,8 +128,8 @@ class LogEpochTest {
     PartitionLog log = fixture.open();
     fixture.append(log, 1, "a", "b");
     fixture.append(log, 2, "c", "d", "e");
-    log.advanceLogStartOffset(3, 5);
-    assertThat(log.epochStarts()).containsExactly(new EpochStart(2, 3));
+    log.retention().advanceLogStartOffset(3, 5);
+    assertThat(log.epochs().epochStarts()).containsExactly(new EpochStart(2, 3));
   }
 
   @Test
@@ -133,7 +137,8 @@ class LogEpochTest {
     PartitionLog log = fixture.open();
     log.appendReplicated(fixture.replicated(0, 3, "a"));
     log.appendReplicated(fixture.replicated(1, 5, "b"));
-    assertThat(log.epochStarts()).containsExactly(new EpochStart(3, 0), new EpochStart(5, 1));
+    assertThat(log.epochs().epochStarts())
+        .containsExactly(new EpochStart(3, 0), new EpochStart(5, 1));
   }
 
   @Test
@@ -143,11 +148,12 @@ class LogEpochTest {
     for (int epoch = 0; epoch < epochs; epoch++) {
       fixture.append(log, epoch, "v");
     }
-    log.advanceLogStartOffset(epochs - 1, epochs);
-    assertThat(log.trueEndOffsetForEpoch(epochs - 3))
+    log.retention().advanceLogStartOffset(epochs - 1, epochs);
+    assertThat(log.epochs().trueEndOffsetForEpoch(epochs - 3))
         .isEqualTo(new EpochEnd(epochs - 3, epochs - 2));
-    assertThat(log.endOffsetForEpoch(epochs - 3)).isEqualTo(new EpochEnd(epochs - 3, epochs - 1));
-    assertThat(log.trueEndOffsetForEpoch(0)).as("forgotten").isEqualTo(new EpochEnd(0, 9));
-    assertThat(log.epochStarts()).containsExactly(new EpochStart(epochs - 1, epochs - 1));
+    assertThat(log.epochs().endOffsetForEpoch(epochs - 3))
+        .isEqualTo(new EpochEnd(epochs - 3, epochs - 1));
+    assertThat(log.epochs().trueEndOffsetForEpoch(0)).as("forgotten").isEqualTo(new EpochEnd(0, 9));
+    assertThat(log.epochs().epochStarts()).containsExactly(new EpochStart(epochs - 1, epochs - 1));
   }
 }

@@ -50,11 +50,11 @@ class LogFailureTest {
       PartitionLog log = own.open();
       own.append(log, 1, "a");
       own.append(log, 1, "b");
-      FlushTask sync = truncates ? log.truncateToAsync(1, null) : log.flush();
+      FlushTask sync = truncates ? log.truncation().truncateToAsync(1, null) : log.syncs().flush();
       sync.fail(new IOException("the disk is gone"));
 
       assertThat(log.failure()).isNotNull();
-      assertThat(log.hasFailedInTruncation()).isEqualTo(truncates);
+      assertThat(log.status().hasFailedInTruncation()).isEqualTo(truncates);
     }
   }
 
@@ -79,7 +79,7 @@ class LogFailureTest {
     for (int i = 0; i < 4; i++) {
       own.append(log, 1, "rolls");
     }
-    log.flushAndWait();
+    log.syncs().flushAndWait();
     int[] left = {step};
     own.disk
         .faults()
@@ -95,14 +95,16 @@ class LogFailureTest {
         catchThrowable(
             () -> {
               var unused =
-                  fully ? log.truncateFullyAndStartAtAsync(0) : log.truncateToAsync(1, null);
+                  fully
+                      ? log.truncation().truncateFullyAndStartAtAsync(0)
+                      : log.truncation().truncateToAsync(1, null);
             });
     own.disk.faults().failWhere(path -> false);
 
     assertThat(own.openAfterKill(0).logEndOffset())
         .as("after a failure at step %d", step)
-        .isGreaterThanOrEqualTo(log.recoveryPoint())
-        .isGreaterThanOrEqualTo(log.syncedEndOffset());
+        .isGreaterThanOrEqualTo(log.syncs().recoveryPoint())
+        .isGreaterThanOrEqualTo(log.syncs().syncedEndOffset());
     return thrown != null;
   }
 
@@ -149,7 +151,7 @@ class LogFailureTest {
       }
       own.disk.faults().failNext(Change.WRITE, 0);
       ByteBuffer entries = log.stateForRead().segments.active().unwrittenIndexEntries();
-      assertThatThrownBy(log::roll).isInstanceOf(IOException.class);
+      assertThatThrownBy(log.rolls()::roll).isInstanceOf(IOException.class);
 
       assertThat(log.stateForRead().segments.active().unwrittenIndexEntries()).isEqualTo(entries);
       assertThat(new Prefetch(100).add(log, 1, 100, batches)).isEqualTo(Prefetch.Ready.NOW);
@@ -176,8 +178,8 @@ class LogFailureTest {
     PartitionLog log = fixture.open();
     fixture.append(log, 1, "a");
     fixture.disk.faults().failNext(Change.SYNC, 0);
-    assertThatThrownBy(log::flushAndWait).isInstanceOf(IOException.class);
-    assertThat(log.syncedEndOffset()).isZero();
+    assertThatThrownBy(log.syncs()::flushAndWait).isInstanceOf(IOException.class);
+    assertThat(log.syncs().syncedEndOffset()).isZero();
     assertRejectsAppends(log);
   }
 
@@ -188,18 +190,18 @@ class LogFailureTest {
       own.disk.faults().failedSyncsDrop(true);
       PartitionLog log = own.open();
       own.append(log, 1, "a");
-      log.flushAndWait();
-      long recoveryPoint = log.recoveryPoint();
+      log.syncs().flushAndWait();
+      long recoveryPoint = log.syncs().recoveryPoint();
       own.append(log, 1, "b");
-      log.roll();
+      log.rolls().roll();
       own.append(log, 1, "c");
       own.disk.faults().failNext(Change.SYNC, seed % 4);
-      assertThatThrownBy(log::flushAndWait).isInstanceOf(IOException.class);
+      assertThatThrownBy(log.syncs()::flushAndWait).isInstanceOf(IOException.class);
       log.close(false);
       PartitionLog again = own.open(LogOpenOptions.afterFailure(recoveryPoint, 0));
       assertThat(LogFixture.bases(again)).containsExactly(0L, 1L, 2L);
-      again.flushAndWait();
-      long synced = again.recoveryPoint();
+      again.syncs().flushAndWait();
+      long synced = again.syncs().recoveryPoint();
       own.disk.powerLoss(seed);
       PartitionLog last = own.open(new LogOpenOptions(false, synced, 0));
       assertThat(LogFixture.bases(last)).containsExactly(0L, 1L, 2L);
@@ -214,26 +216,26 @@ class LogFailureTest {
       own.disk.faults().failedSyncsDrop(true);
       PartitionLog log = own.open();
       own.append(log, 1, "a");
-      log.flushAndWait();
+      log.syncs().flushAndWait();
       own.append(log, 1, "b");
       boolean goesOn = seed >= 20;
       if (!goesOn) { // a segment that was just rolled has no summary
-        log.roll();
+        log.rolls().roll();
       }
       own.append(log, 1, "c");
-      LogSummary left = log.summary();
-      long recoveryPoint = log.recoveryPoint();
+      LogSummary left = log.files().summary();
+      long recoveryPoint = log.syncs().recoveryPoint();
       own.disk.faults().failNext(Change.SYNC, goesOn ? 0 : seed % 4);
-      assertThatThrownBy(log::flushAndWait).isInstanceOf(IOException.class);
+      assertThatThrownBy(log.syncs()::flushAndWait).isInstanceOf(IOException.class);
       own.disk.processKill();
       PartitionLog next =
           goesOn
               ? PartitionLog.resume(
                   LogFixture.ID, own.dir(), own.settings, requireNonNull(left), false, own.clock)
               : own.open(new LogOpenOptions(false, recoveryPoint, 0));
-      next.rewriteAndWait(0);
-      long synced = next.recoveryPoint();
-      assertThat(next.syncedEndOffset()).isEqualTo(3);
+      next.syncs().rewriteAndWait(0);
+      long synced = next.syncs().recoveryPoint();
+      assertThat(next.syncs().syncedEndOffset()).isEqualTo(3);
       own.disk.powerLoss(seed);
       PartitionLog last = own.open(new LogOpenOptions(false, synced, 0));
       assertThat(LogFixture.bases(last)).containsExactly(0L, 1L, 2L);
@@ -246,7 +248,7 @@ class LogFailureTest {
       LogFixture own = new LogFixture();
       PartitionLog log = own.open();
       own.append(log, 1, "a");
-      log.roll();
+      log.rolls().roll();
       own.append(log, 1, "b");
       log.close(false);
       own.disk.faults().failAt(own.disk.faults().changes() + change);
@@ -263,23 +265,24 @@ class LogFailureTest {
   void aFailureIsReportedToTheListenerOnce() throws Exception {
     PartitionLog log = fixture.open();
     List<String> told = new ArrayList<>();
-    log.onFailure(
-        new PartitionLog.FailureListener() {
-          @Override
-          public void onFailed(PartitionLog failed) {
-            told.add(failed.failure());
-          }
+    log.status()
+        .onFailure(
+            new PartitionLog.FailureListener() {
+              @Override
+              public void onFailed(PartitionLog failed) {
+                told.add(failed.failure());
+              }
 
-          @Override
-          public void onReadFailed(PartitionLog failed) {
-            told.add("a read");
-          }
-        });
+              @Override
+              public void onReadFailed(PartitionLog failed) {
+                told.add("a read");
+              }
+            });
     fixture.append(log, 1, "a");
     fixture.disk.faults().failNext(Change.WRITE, 0);
     assertThatThrownBy(() -> fixture.append(log, 1, "b")).isInstanceOf(IOException.class);
     fixture.disk.faults().failNext(Change.SYNC, 0);
-    assertThatThrownBy(log::flushAndWait).isInstanceOf(IOException.class);
+    assertThatThrownBy(log.syncs()::flushAndWait).isInstanceOf(IOException.class);
     assertThat(told).singleElement().asString().contains("append failed");
   }
 
@@ -287,28 +290,28 @@ class LogFailureTest {
   void syncsThatEndOutOfOrderRaiseTheSyncedEndInOrder() throws Exception {
     PartitionLog log = fixture.open();
     fixture.append(log, 1, "a");
-    FlushTask first = log.flush();
+    FlushTask first = log.syncs().flush();
     fixture.append(log, 1, "b");
-    FlushTask second = log.flush();
-    assertThat(log.isFlushing()).isTrue();
+    FlushTask second = log.syncs().flush();
+    assertThat(log.syncs().isFlushing()).isTrue();
     second.run();
     second.succeed(true);
-    assertThat(log.syncedEndOffset()).isZero();
+    assertThat(log.syncs().syncedEndOffset()).isZero();
     first.run();
     first.succeed(true);
-    assertThat(log.syncedEndOffset()).isEqualTo(2);
-    assertThat(log.isFlushing()).isFalse();
+    assertThat(log.syncs().syncedEndOffset()).isEqualTo(2);
+    assertThat(log.syncs().isFlushing()).isFalse();
   }
 
   @Test
   void aFlushWithNothingToSyncIsDoneAtOnce() throws Exception {
     PartitionLog log = fixture.open();
     fixture.append(log, 1, "a");
-    log.flushAndWait();
-    FlushTask task = log.flush();
+    log.syncs().flushAndWait();
+    FlushTask task = log.syncs().flush();
     assertThat(task.isEmpty()).isTrue();
-    assertThat(log.isFlushing()).isFalse();
-    assertThat(log.syncedEndOffset()).isEqualTo(1);
+    assertThat(log.syncs().isFlushing()).isFalse();
+    assertThat(log.syncs().syncedEndOffset()).isEqualTo(1);
   }
 
   @Test
@@ -316,14 +319,16 @@ class LogFailureTest {
     PartitionLog log = fixture.open();
     fixture.append(log, 1, "a");
     fixture.append(log, 1, "b");
-    FlushTask flush = log.flush();
-    log.truncateTo(1);
+    FlushTask flush = log.syncs().flush();
+    log.truncation().truncateTo(1);
     fixture.append(log, 2, "c");
     flush.run();
     flush.succeed(true);
-    assertThat(log.syncedEndOffset()).as("what the truncation synced, without c").isEqualTo(1);
-    log.flushAndWait();
-    assertThat(log.syncedEndOffset()).isEqualTo(2);
+    assertThat(log.syncs().syncedEndOffset())
+        .as("what the truncation synced, without c")
+        .isEqualTo(1);
+    log.syncs().flushAndWait();
+    assertThat(log.syncs().syncedEndOffset()).isEqualTo(2);
   }
 
   @Test
@@ -332,9 +337,9 @@ class LogFailureTest {
       LogFixture own = new LogFixture();
       PartitionLog log = own.open();
       own.append(log, 1, "a");
-      log.roll();
+      log.rolls().roll();
       own.append(log, 1, "b");
-      FlushTask late = log.flush();
+      FlushTask late = log.syncs().flush();
       log.close(true);
       assertThat(late.run()).isTrue();
       late.succeed(true);
@@ -349,7 +354,7 @@ class LogFailureTest {
   void aCloseIsNotCleanAfterASyncFailureThatHasNotBeenReportedYet() throws Exception {
     PartitionLog log = fixture.open();
     fixture.append(log, 1, "a");
-    FlushTask flush = log.flush();
+    FlushTask flush = log.syncs().flush();
     fixture.disk.faults().failNext(Change.SYNC, 0);
     assertThatThrownBy(flush::run).isInstanceOf(IOException.class);
     assertThatThrownBy(() -> log.close(true)).hasMessageContaining("A sync failed before");
@@ -361,18 +366,18 @@ class LogFailureTest {
   void flushMessagesAndFlushMsTriggerASync() throws Exception {
     fixture.settings = fixture.settings.withFlushMessages(3).withFlushMs(1000);
     PartitionLog log = fixture.open();
-    log.flushAndWait();
-    assertThat(log.needsFlush()).isFalse();
+    log.syncs().flushAndWait();
+    assertThat(log.syncs().needsFlush()).isFalse();
     fixture.append(log, 1, "a", "b");
-    assertThat(log.needsFlush()).isFalse();
+    assertThat(log.syncs().needsFlush()).isFalse();
     fixture.clock.advanceMs(1000);
-    assertThat(log.needsFlush()).isTrue();
-    log.flushAndWait();
-    assertThat(log.needsFlush()).isFalse();
+    assertThat(log.syncs().needsFlush()).isTrue();
+    log.syncs().flushAndWait();
+    assertThat(log.syncs().needsFlush()).isFalse();
     fixture.append(log, 1, "a", "b", "c");
-    assertThat(log.needsFlush()).isTrue();
-    log.flushAndWait();
-    log.roll();
-    assertThat(log.needsFlush()).isTrue();
+    assertThat(log.syncs().needsFlush()).isTrue();
+    log.syncs().flushAndWait();
+    log.rolls().roll();
+    assertThat(log.syncs().needsFlush()).isTrue();
   }
 }

@@ -61,8 +61,8 @@ final class LogFixture {
 
   /** Rolls the log and compacts it completely. */
   void compact(PartitionLog log) throws IOException {
-    log.roll();
-    log.flushAndWait();
+    log.rolls().roll();
+    log.syncs().flushAndWait();
     assertThat(Passes.decide(log, log.logEndOffset())).isTrue();
     Passes.run(log, Passes.BOUNDS);
   }

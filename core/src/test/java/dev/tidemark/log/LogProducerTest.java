@@ -146,7 +146,7 @@ class LogProducerTest {
    */
   @Test
   void aSnapshotKeepsTheOffsetsOfTheLastFiveBatchesAndOlderOnesAreDuplicates() throws Exception {
-    log.roll(); // takes a snapshot
+    log.rolls().roll(); // takes a snapshot
     log = fixture.openAfterKill(20);
     for (int sequence = 10; sequence < 20; sequence += 2) {
       assertThat(append(0, sequence, "a", "b"))
@@ -182,7 +182,7 @@ class LogProducerTest {
 
   @Test
   void truncatedBatchesAreForgottenAndCanBeAppendedAgain() throws Exception {
-    log.truncateTo(16);
+    log.truncation().truncateTo(16);
     assertThat(append(0, 14, "a", "b").duplicate()).isTrue();
     assertRejected(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, () -> append(0, 18, "a", "b"));
     AppendResult again = append(0, 16, "a", "b");
@@ -193,7 +193,7 @@ class LogProducerTest {
   @Test
   void aTruncationRestoresThePreviousProducerEpoch() throws Exception {
     append(1, 0, "a");
-    log.truncateTo(20);
+    log.truncation().truncateTo(20);
     assertThat(append(0, 20, "c").baseOffset()).isEqualTo(20);
     assertThat(append(1, 0, "a").baseOffset()).isEqualTo(21);
   }
@@ -252,7 +252,7 @@ class LogProducerTest {
     log.append(
         Batches.transactional(3, 0, 0, fixture.clock.wallMs(), "u"), 1, AppendOrigin.COORDINATOR);
     log.append(Batches.marker(3, 0, false, 1, fixture.clock.wallMs()), 1, AppendOrigin.COORDINATOR);
-    log.roll();
+    log.rolls().roll();
     end(false, 1);
     AbortedTxn first = new AbortedTxn(ID, 20, 23, 24);
     AbortedTxn second = new AbortedTxn(3, 21, 22, 20);
@@ -268,7 +268,7 @@ class LogProducerTest {
   @Test
   void aRetryFromBeforeTheWindowIsStillADuplicateAfterRestartsFromASnapshot() throws Exception {
     for (int restart = 0; restart < 2; restart++) {
-      log.roll();
+      log.rolls().roll();
       log = fixture.openAfterCleanShutdown(log);
       assertRejected(Errors.DUPLICATE_SEQUENCE_NUMBER, () -> append(0, 0, "a", "b"));
       assertRejected(Errors.DUPLICATE_SEQUENCE_NUMBER, () -> append(0, 8, "a", "b"));
@@ -297,11 +297,11 @@ class LogProducerTest {
 
   @Test
   void aVerificationDoesNotOutliveATruncationOfALogWithoutProducers() throws Exception {
-    log.truncateFullyAndStartAt(100);
+    log.truncation().truncateFullyAndStartAt(100);
     log.append(Batches.plain(fixture.clock.wallMs(), "a", "b"), 1, AppendOrigin.CLIENT);
     TransactionGuard guard = TransactionChecks.guard(log, ID, (short) 0);
 
-    log.truncateTo(100);
+    log.truncation().truncateTo(100);
     end(false, 0); // below the offset at which the verification started
 
     ByteBuffer batch = Batches.transactional(ID, 0, 0, fixture.clock.wallMs(), "t");
@@ -320,9 +320,9 @@ class LogProducerTest {
       machine.append(log, 1, "x".repeat(300_000));
       log = machine.openAfterCleanShutdown(log); // a log of this size gets a producer snapshot
       end(true, 0);
-      log.flushAndWait();
+      log.syncs().flushAndWait();
       machine.clock.advanceMs(log.config().retentionMs() + 1);
-      assertThat(log.deleteOldSegments(4)).isEqualTo(1);
+      assertThat(log.retention().deleteOldSegments(4)).isEqualTo(1);
 
       machine.disk.powerLoss(seed);
       log = machine.openAfterKill(3);

@@ -39,7 +39,7 @@ class LogReadTest {
     PartitionLog log = fixture.open();
     fixture.append(log, 1, "a");
     fixture.append(log, 1, "b");
-    log.roll();
+    log.rolls().roll();
     fixture.append(log, 1, "c");
     assertThat(batches(log.read(0, 10_000, true, 2))).hasSize(2);
     assertThat(log.read(2, 10_000, true, 2).isEmpty()).isTrue();
@@ -64,10 +64,10 @@ class LogReadTest {
       fixture.append(log, 1, "value " + i);
     }
     int bytes = (int) log.sizeInBytes();
-    log.roll();
-    log.flushAndWait();
-    log.releaseIdleFiles();
-    log.releaseIdleFiles();
+    log.rolls().roll();
+    log.syncs().flushAndWait();
+    log.files().releaseIdleFiles();
+    log.files().releaseIdleFiles();
     int batch = bytes / 10;
     for (int position : new int[] {9 * batch, 9 * batch + 7, bytes, bytes + 1000, -1}) {
       fixture
@@ -80,8 +80,8 @@ class LogReadTest {
             .as("offset %d, indexed position %d", offset, position)
             .isEqualTo(offset);
       }
-      log.releaseIdleFiles();
-      log.releaseIdleFiles();
+      log.files().releaseIdleFiles();
+      log.files().releaseIdleFiles();
     }
   }
 
@@ -107,7 +107,7 @@ class LogReadTest {
   void emptyAndFullReadsCarryAConsistentSnapshotOfTheLogBounds() throws Exception {
     PartitionLog log = fixture.open();
     fixture.append(log, 1, "a", "b");
-    log.advanceLogStartOffset(1, 2);
+    log.retention().advanceLogStartOffset(1, 2);
     LogRead read = log.read(1, 100, true, 2);
     assertThat(read.logStartOffset()).isEqualTo(1);
     assertThat(read.logEndOffset()).isEqualTo(2);
@@ -127,15 +127,15 @@ class LogReadTest {
     }
     log = fixture.openAfterCleanShutdown(log);
     for (int i = 0; i < 40; i++) {
-      assertThat(log.offsetForTimestamp(start + 10L * i, 80))
+      assertThat(log.lookups().offsetForTimestamp(start + 10L * i, 80))
           .isEqualTo(new TimestampedOffset(start + 10L * i, 2L * i, i / 10));
-      assertThat(log.offsetForTimestamp(start + 10L * i - 9, 80))
+      assertThat(log.lookups().offsetForTimestamp(start + 10L * i - 9, 80))
           .isEqualTo(new TimestampedOffset(start + 10L * i, 2L * i, i / 10));
     }
-    assertThat(log.offsetForTimestamp(start + 391, 80)).isNull();
-    assertThat(log.offsetForTimestamp(start + 300, 60)).isNull();
-    assertThat(log.maxTimestamp(80)).isEqualTo(new TimestampedOffset(start + 390, 78, 3));
-    assertThat(log.maxTimestamp(40)).isEqualTo(new TimestampedOffset(start + 190, 38, 1));
+    assertThat(log.lookups().offsetForTimestamp(start + 391, 80)).isNull();
+    assertThat(log.lookups().offsetForTimestamp(start + 300, 60)).isNull();
+    assertThat(log.lookups().maxTimestamp(80)).isEqualTo(new TimestampedOffset(start + 390, 78, 3));
+    assertThat(log.lookups().maxTimestamp(40)).isEqualTo(new TimestampedOffset(start + 190, 38, 1));
   }
 
   @Test
@@ -145,23 +145,23 @@ class LogReadTest {
     log.append(Batches.plain(now, "a"), 1, AppendOrigin.CLIENT);
     log.append(Batches.plain(now + 50, "b"), 1, AppendOrigin.CLIENT);
     log.append(Batches.plain(now + 20, "c"), 1, AppendOrigin.CLIENT);
-    assertThat(log.maxTimestamp(3)).isEqualTo(new TimestampedOffset(now + 50, 1, 1));
-    assertThat(log.maxTimestamp(1)).isEqualTo(new TimestampedOffset(now, 0, 1));
-    assertThat(log.maxTimestamp(0)).isNull();
+    assertThat(log.lookups().maxTimestamp(3)).isEqualTo(new TimestampedOffset(now + 50, 1, 1));
+    assertThat(log.lookups().maxTimestamp(1)).isEqualTo(new TimestampedOffset(now, 0, 1));
+    assertThat(log.lookups().maxTimestamp(0)).isNull();
   }
 
   @Test
   void idleFilesAreClosedAndReopenedOnDemand() throws Exception {
     PartitionLog log = fixture.open();
     fixture.append(log, 1, "a");
-    log.releaseIdleFiles();
-    log.releaseIdleFiles();
+    log.files().releaseIdleFiles();
+    log.files().releaseIdleFiles();
     assertThat(LogFixture.bases(log)).containsExactly(0L);
     fixture.append(log, 1, "b");
-    log.releaseIdleFiles();
-    log.releaseIdleFiles();
-    log.flushAndWait();
-    assertThat(log.syncedEndOffset()).isEqualTo(2);
+    log.files().releaseIdleFiles();
+    log.files().releaseIdleFiles();
+    log.syncs().flushAndWait();
+    assertThat(log.syncs().syncedEndOffset()).isEqualTo(2);
   }
 
   @Test

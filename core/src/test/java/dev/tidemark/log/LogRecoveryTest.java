@@ -57,9 +57,9 @@ class LogRecoveryTest {
       LogFixture own = new LogFixture();
       PartitionLog log = own.open();
       own.append(log, 0, "acknowledged");
-      log.flushAndWait();
+      log.syncs().flushAndWait();
       own.disk.root().sync();
-      log.roll();
+      log.rolls().roll();
       own.disk.powerLoss(seed);
       if (own.dir().exists(FileNames.of(1, FileNames.LOG))) {
         own.dir().delete(FileNames.of(0, FileNames.LOG));
@@ -83,8 +83,8 @@ class LogRecoveryTest {
   void damageToSyncedDataIsReportedWithTheFileNameAndNotTruncated() throws Exception {
     String active = last();
     long size = fixture.dir().size(active);
-    log.flushAndWait();
-    long recoveryPoint = log.recoveryPoint();
+    log.syncs().flushAndWait();
+    long recoveryPoint = log.syncs().recoveryPoint();
     fixture.disk.rot("orders-0/" + active, 70);
     assertThatThrownBy(() -> fixture.openAfterKill(recoveryPoint))
         .isInstanceOf(CorruptLogException.class)
@@ -98,19 +98,21 @@ class LogRecoveryTest {
   void everythingAfterDamageToUnsyncedDataIsRemoved() throws Exception {
     fixture.disk.rot("orders-0/" + FIRST, 100);
     PartitionLog again = fixture.openAfterKill(0);
-    assertThat(again.segmentCount()).isEqualTo(1);
+    assertThat(again.files().segmentCount()).isEqualTo(1);
     assertThat(again.logEndOffset()).isLessThan(4);
-    assertThat(again.takeFilesToDelete()).isNotEmpty().allMatch(n -> n.endsWith(".deleted"));
+    assertThat(again.files().takeFilesToDelete())
+        .isNotEmpty()
+        .allMatch(n -> n.endsWith(".deleted"));
     assertThat(fixture.append(again, 2, "x").baseOffset()).isEqualTo(again.logEndOffset() - 1);
   }
 
   /** A page boundary can lie between a batch's base offset and the rest, which the CRC covers. */
   @Test
   void anUnsyncedBatchThatLostOnlyItsBaseOffsetIsTruncated() throws Exception {
-    log.roll();
-    log.flushAndWait();
+    log.rolls().roll();
+    log.syncs().flushAndWait();
     fixture.append(log, 1, "unsynced");
-    log.roll();
+    log.rolls().roll();
     fixture.append(log, 1, "next");
     fixture.disk.processKill();
     fixture.overwrite(FileNames.of(20, FileNames.LOG), 0, new byte[Long.BYTES]);
@@ -142,15 +144,15 @@ class LogRecoveryTest {
       for (int i = 0; i < 300; i++) {
         own.append(first, 1, "value " + i);
       }
-      first.roll();
-      first.flushAndWait();
-      first.truncateTo(100);
+      first.rolls().roll();
+      first.syncs().flushAndWait();
+      first.truncation().truncateTo(100);
       for (int i = 100; i < 300; i++) {
         own.append(first, 2, "another value " + i);
       }
-      first.flushAndWait();
-      long recoveryPoint = first.recoveryPoint();
-      first.roll();
+      first.syncs().flushAndWait();
+      long recoveryPoint = first.syncs().recoveryPoint();
+      first.rolls().roll();
       own.append(first, 1, "next segment");
       PartitionLog second = own.openAfterKill(recoveryPoint);
       own.append(second, 1, "more");
@@ -256,10 +258,10 @@ class LogRecoveryTest {
   void aTornFirstBatchThatContainsAFollowersLogStartIsNotDamage() throws Exception {
     LogFixture own = new LogFixture();
     PartitionLog log = own.open();
-    log.truncateFullyAndStartAt(7);
-    LogOpenOptions checkpointed = new LogOpenOptions(false, log.recoveryPoint(), 7);
+    log.truncation().truncateFullyAndStartAt(7);
+    LogOpenOptions checkpointed = new LogOpenOptions(false, log.syncs().recoveryPoint(), 7);
     log.appendReplicated(own.replicated(5, 1, "a", "b", "c", "d", "e"));
-    assertThat(log.recoveryPoint()).isLessThanOrEqualTo(5);
+    assertThat(log.syncs().recoveryPoint()).isLessThanOrEqualTo(5);
     own.disk.processKill();
     own.overwrite(FileNames.of(5, FileNames.LOG), 0, new byte[20]);
 
@@ -275,7 +277,7 @@ class LogRecoveryTest {
     log.close(true);
     long changes = fixture.disk.faults().changes();
 
-    PartitionLog again = fixture.open(new LogOpenOptions(true, log.recoveryPoint(), 0));
+    PartitionLog again = fixture.open(new LogOpenOptions(true, log.syncs().recoveryPoint(), 0));
 
     assertThat(again.logEndOffset()).isEqualTo(22);
     assertThat(fixture.disk.faults().changes()).isEqualTo(changes);

@@ -21,7 +21,7 @@ class LogRetentionTest {
     for (int i = 0; i < 10; i++) {
       fixture.append(log, 1, "v" + i);
     }
-    assertThat(log.segmentCount()).isEqualTo(10);
+    assertThat(log.files().segmentCount()).isEqualTo(10);
     return log;
   }
 
@@ -30,19 +30,19 @@ class LogRetentionTest {
     // KAFKA-5634
     PartitionLog log = tenSegments();
     fixture.clock.advanceMs(5000);
-    assertThat(log.deleteOldSegments(4)).isEqualTo(4);
+    assertThat(log.retention().deleteOldSegments(4)).isEqualTo(4);
     assertThat(log.logStartOffset()).isEqualTo(4);
-    assertThat(log.deleteOldSegments(4)).isZero();
+    assertThat(log.retention().deleteOldSegments(4)).isZero();
   }
 
   @Test
   void anEmptyLogAfterRetentionEndsWhereItStartsAndTheNextRecordGetsThatOffset() throws Exception {
     PartitionLog log = tenSegments();
     fixture.clock.advanceMs(5000);
-    assertThat(log.deleteOldSegments(10)).isEqualTo(10);
+    assertThat(log.retention().deleteOldSegments(10)).isEqualTo(10);
     assertThat(log.logStartOffset()).isEqualTo(10);
     assertThat(log.logEndOffset()).isEqualTo(10);
-    assertThat(log.deleteOldSegments(10)).isZero();
+    assertThat(log.retention().deleteOldSegments(10)).isZero();
     PartitionLog again = fixture.openAfterKill(0);
     assertThat(again.logEndOffset()).isEqualTo(10);
     assertThat(fixture.append(again, 1, "x").baseOffset()).isEqualTo(10);
@@ -53,7 +53,7 @@ class LogRetentionTest {
     PartitionLog log = tenSegments();
     long one = log.sizeInBytes() / 10;
     log.updateConfig(fixture.settings.withRetentionMs(-1).withRetentionBytes(3 * one + 5));
-    assertThat(log.deleteOldSegments(10)).isEqualTo(6);
+    assertThat(log.retention().deleteOldSegments(10)).isEqualTo(6);
     assertThat(log.sizeInBytes()).isEqualTo(4 * one);
   }
 
@@ -62,9 +62,9 @@ class LogRetentionTest {
     PartitionLog log = tenSegments();
     log.updateConfig(fixture.settings.withDelete(false).withCompact(true));
     fixture.clock.advanceMs(5000);
-    assertThat(log.deleteOldSegments(10)).isZero();
-    log.advanceLogStartOffset(3, 10);
-    assertThat(log.deleteOldSegments(10)).isEqualTo(3);
+    assertThat(log.retention().deleteOldSegments(10)).isZero();
+    log.retention().advanceLogStartOffset(3, 10);
+    assertThat(log.retention().deleteOldSegments(10)).isEqualTo(3);
   }
 
   @Test
@@ -73,8 +73,8 @@ class LogRetentionTest {
     fixture.settings = fixture.settings.withRetentionMs(-1);
     PartitionLog log = fixture.open();
     fixture.append(log, 1, "a", "b", "c");
-    log.advanceLogStartOffset(3, 3);
-    assertThat(log.deleteOldSegments(3)).isEqualTo(1);
+    log.retention().advanceLogStartOffset(3, 3);
+    assertThat(log.retention().deleteOldSegments(3)).isEqualTo(1);
     assertThat(log.logStartOffset()).isEqualTo(3);
     assertThat(fixture.append(log, 1, "d").baseOffset()).isEqualTo(3);
   }
@@ -83,10 +83,10 @@ class LogRetentionTest {
   void recordsAboveTheHighWatermarkCannotBeDeleted() throws Exception {
     PartitionLog log = fixture.open();
     fixture.append(log, 1, "a", "b", "c");
-    assertThatThrownBy(() -> log.advanceLogStartOffset(3, 2))
+    assertThatThrownBy(() -> log.retention().advanceLogStartOffset(3, 2))
         .isInstanceOf(LogOffsetOutOfRangeException.class);
-    log.advanceLogStartOffset(2, 2);
-    log.advanceLogStartOffset(1, 2);
+    log.retention().advanceLogStartOffset(2, 2);
+    log.retention().advanceLogStartOffset(1, 2);
     assertThat(log.logStartOffset()).isEqualTo(2);
     assertThatThrownBy(() -> log.read(1, 100, true, 3))
         .isInstanceOf(LogOffsetOutOfRangeException.class);
@@ -97,14 +97,14 @@ class LogRetentionTest {
     // KAFKA-13127, KAFKA-15605
     PartitionLog log = tenSegments();
     fixture.clock.advanceMs(5000);
-    log.deleteOldSegments(2);
+    log.retention().deleteOldSegments(2);
     List<String> renamed =
         fixture.dir().list().stream().filter(name -> name.endsWith(FileNames.DELETED)).toList();
     assertThat(renamed).hasSize(6);
-    assertThat(log.takeFilesToDelete())
+    assertThat(log.files().takeFilesToDelete())
         .containsAll(renamed)
         .allMatch(name -> name.endsWith(FileNames.DELETED));
-    assertThat(log.takeFilesToDelete()).isEmpty();
+    assertThat(log.files().takeFilesToDelete()).isEmpty();
     assertThat(LogFixture.bases(log)).hasSize(8);
   }
 
@@ -113,8 +113,8 @@ class LogRetentionTest {
     PartitionLog log = tenSegments();
     FileSlice slice = Objects.requireNonNull(log.read(0, 1000, true, 10).slice());
     fixture.clock.advanceMs(5000);
-    log.deleteOldSegments(10);
-    for (String name : log.takeFilesToDelete()) {
+    log.retention().deleteOldSegments(10);
+    for (String name : log.files().takeFilesToDelete()) {
       fixture.dir().delete(name);
     }
     ByteBuffer bytes = ByteBuffer.allocate(slice.length());
@@ -130,7 +130,7 @@ class LogRetentionTest {
     fixture.clock.advanceMs(5000);
     log.close(true);
     long changes = fixture.disk.faults().changes();
-    assertThat(log.deleteOldSegments(10)).isZero();
+    assertThat(log.retention().deleteOldSegments(10)).isZero();
     assertThat(fixture.disk.faults().changes()).isEqualTo(changes);
   }
 
@@ -143,9 +143,9 @@ class LogRetentionTest {
     fixture.append(log, 1, "a");
     while (ages.size() < 50) {
       fixture.clock.advanceMs(1);
-      int before = log.segmentCount();
+      int before = log.files().segmentCount();
       fixture.append(log, 1, "a");
-      if (log.segmentCount() > before) {
+      if (log.files().segmentCount() > before) {
         ages.add(fixture.clock.wallMs() - bornMs);
         bornMs = fixture.clock.wallMs();
       }
@@ -156,10 +156,10 @@ class LogRetentionTest {
       assertThat(ages).anyMatch(age -> age > from && age <= from + 250);
     }
     log.updateConfig(fixture.settings.withSegmentJitterMs(0));
-    int count = log.segmentCount();
+    int count = log.files().segmentCount();
     fixture.clock.advanceMs(1000);
     fixture.append(log, 1, "b");
-    assertThat(log.segmentCount()).isEqualTo(count);
+    assertThat(log.files().segmentCount()).isEqualTo(count);
   }
 
   @Test
@@ -170,14 +170,14 @@ class LogRetentionTest {
     fixture.append(log, 1, "a");
     fixture.clock.advanceMs(1000);
     fixture.append(log, 1, "b");
-    assertThat(log.segmentCount()).isEqualTo(1);
+    assertThat(log.files().segmentCount()).isEqualTo(1);
     fixture.clock.advanceMs(1);
     fixture.append(log, 1, "c");
-    assertThat(log.segmentCount()).isEqualTo(2);
+    assertThat(log.files().segmentCount()).isEqualTo(2);
     log.appendReplicated(fixture.replicated(2L + Integer.MAX_VALUE, 1, "d"));
-    assertThat(log.segmentCount()).isEqualTo(2);
+    assertThat(log.files().segmentCount()).isEqualTo(2);
     log.appendReplicated(fixture.replicated(3L + Integer.MAX_VALUE, 1, "e"));
-    assertThat(log.segmentCount()).isEqualTo(3);
+    assertThat(log.files().segmentCount()).isEqualTo(3);
     assertThat(LogFixture.bases(log)).hasSize(5);
     assertThat(LogFixture.bases(fixture.openAfterKill(0))).hasSize(5);
   }
@@ -189,11 +189,11 @@ class LogRetentionTest {
     assertThatThrownBy(() -> fixture.append(log, 1, "x")).hasMessageContaining("no space left");
     fixture.clock.advanceMs(5000);
 
-    assertThat(log.deleteOldSegments(9)).isEqualTo(9);
-    for (String name : log.takeFilesToDelete()) {
+    assertThat(log.retention().deleteOldSegments(9)).isEqualTo(9);
+    for (String name : log.files().takeFilesToDelete()) {
       fixture.dir().delete(name);
     }
-    assertThat(log.deleteOldSegments(10)).as("the active segment").isEqualTo(1);
+    assertThat(log.retention().deleteOldSegments(10)).as("the active segment").isEqualTo(1);
 
     PartitionLog again = fixture.openAfterKill(0);
     assertThat(again.logStartOffset()).isEqualTo(10);

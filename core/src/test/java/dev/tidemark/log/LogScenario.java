@@ -104,9 +104,9 @@ final class LogScenario {
     } else if (draw < 76) {
       truncate();
     } else if (draw < 80) {
-      log.roll();
+      log.rolls().roll();
     } else if (draw < 85) {
-      log.assignEpochStart(++epoch);
+      log.epochs().assignEpochStart(++epoch);
     } else if (draw < 89) {
       retain();
     } else if (draw < 93) {
@@ -114,8 +114,8 @@ final class LogScenario {
     } else if (draw < 94) {
       truncateFully();
     } else if (draw < 95) {
-      log.releaseIdleFiles();
-      known = log.summary();
+      log.files().releaseIdleFiles();
+      known = log.files().summary();
     } else {
       restart();
     }
@@ -188,11 +188,11 @@ final class LogScenario {
   }
 
   private void flush() throws Exception {
-    log.flushAndWait();
-    assertThat(log.syncedEndOffset()).isEqualTo(endOffset);
+    log.syncs().flushAndWait();
+    assertThat(log.syncs().syncedEndOffset()).isEqualTo(endOffset);
     mustSurvive = endOffset;
-    checkpoint = log.recoveryPoint();
-    known = log.summary();
+    checkpoint = log.syncs().recoveryPoint();
+    known = log.files().summary();
   }
 
   private void truncate() throws Exception {
@@ -204,13 +204,13 @@ final class LogScenario {
     mustSurvive = empties ? 0 : Math.min(mustSurvive, end);
     emptiedAt = empties ? startOffset : null;
     known = null;
-    log.truncateTo(offset);
+    log.truncation().truncateTo(offset);
     emptiedAt = null;
     endOffset = Math.max(end, startOffset);
     assertThat(log.logEndOffset()).isEqualTo(endOffset);
     assertThat(log.logStartOffset()).isEqualTo(startOffset);
     model.tailMap(empties ? 0 : end, true).clear();
-    checkpoint = Math.min(checkpoint, log.recoveryPoint());
+    checkpoint = Math.min(checkpoint, log.syncs().recoveryPoint());
     epoch++;
     resetSequences();
   }
@@ -231,25 +231,25 @@ final class LogScenario {
     mustSurvive = 0;
     emptiedAt = offset;
     known = null;
-    log.truncateFullyAndStartAt(offset);
+    log.truncation().truncateFullyAndStartAt(offset);
     emptiedAt = null;
     model.clear();
     endOffset = offset;
     startOffset = offset;
-    checkpoint = Math.min(checkpoint, log.recoveryPoint());
+    checkpoint = Math.min(checkpoint, log.syncs().recoveryPoint());
     resetSequences();
   }
 
   private void retain() throws Exception {
     if (random.nextInt(2) == 0 && endOffset > startOffset) {
       long newStart = startOffset + random.nextInt((int) (endOffset - startOffset) + 1);
-      log.advanceLogStartOffset(newStart, endOffset);
+      log.retention().advanceLogStartOffset(newStart, endOffset);
       startOffset = Math.max(startOffset, newStart);
     }
-    log.deleteOldSegments(endOffset);
+    log.retention().deleteOldSegments(endOffset);
     startOffset = log.logStartOffset();
     Directory folder = dir();
-    for (String name : log.takeFilesToDelete()) {
+    for (String name : log.files().takeFilesToDelete()) {
       folder.delete(name);
     }
   }
@@ -258,7 +258,7 @@ final class LogScenario {
     boolean clean = random.nextInt(2) == 0;
     boolean byFiles = random.nextInt(2) == 0;
     log.close(clean);
-    LogSummary left = clean ? log.summary() : known;
+    LogSummary left = clean ? log.files().summary() : known;
     if (clean) {
       mustSurvive = endOffset;
       checkpoint = endOffset;
@@ -317,11 +317,11 @@ final class LogScenario {
 
   private void checkEpochs(List<StoredBatch> found) {
     for (StoredBatch batch : found) {
-      assertThat(log.epochForOffset(Math.max(batch.baseOffset(), log.logStartOffset())))
-          .as("epoch of %s in %s", batch, log.epochStarts())
+      assertThat(log.epochs().epochForOffset(Math.max(batch.baseOffset(), log.logStartOffset())))
+          .as("epoch of %s in %s", batch, log.epochs().epochStarts())
           .isEqualTo(batch.epoch());
     }
-    for (EpochStart start : log.epochStarts()) {
+    for (EpochStart start : log.epochs().epochStarts()) {
       assertThat(start.startOffset())
           .isBetween(log.logStartOffset(), Math.max(log.logStartOffset(), log.logEndOffset() - 1));
     }

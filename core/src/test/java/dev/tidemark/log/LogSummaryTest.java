@@ -14,21 +14,21 @@ class LogSummaryTest {
     fixture.settings = fixture.settings.withRetentionMs(-1);
     PartitionLog log = fixture.open();
     fixture.append(log, 1, "a", "b");
-    log.roll();
+    log.rolls().roll();
     fixture.append(log, 1, "c");
     return log;
   }
 
   private static LogSummary summary(PartitionLog log) throws Exception {
-    log.flushAndWait();
-    return Objects.requireNonNull(log.summary());
+    log.syncs().flushAndWait();
+    return Objects.requireNonNull(log.files().summary());
   }
 
   @Test
   void anUnchangedDirectoryMatchesItsSummary() throws Exception {
     PartitionLog log = log();
     assertThat(summary(log).matchesFiles(fixture.dir())).isTrue();
-    log.roll();
+    log.rolls().roll();
     assertThat(summary(log).matchesFiles(fixture.dir())).as("an empty segment").isTrue();
   }
 
@@ -49,11 +49,11 @@ class LogSummaryTest {
   @Test
   void aDeletedSegmentIsDetectedEvenIfTheActiveSegmentIsEmpty() throws Exception {
     PartitionLog log = log();
-    log.roll();
+    log.rolls().roll();
     LogSummary before = summary(log);
-    log.advanceLogStartOffset(2, 3);
-    assertThat(log.deleteOldSegments(3)).isEqualTo(1);
-    for (String name : log.takeFilesToDelete()) {
+    log.retention().advanceLogStartOffset(2, 3);
+    assertThat(log.retention().deleteOldSegments(3)).isEqualTo(1);
+    for (String name : log.files().takeFilesToDelete()) {
       fixture.dir().delete(name);
     }
     assertThat(before.matchesFiles(fixture.dir())).isFalse();
@@ -64,37 +64,37 @@ class LogSummaryTest {
     LogFixture other = new LogFixture();
     PartitionLog before = other.open();
     other.append(before, 0, "v");
-    before.roll();
-    FlushTask unused = before.flush();
-    LogSummary summary = before.summary();
+    before.rolls().roll();
+    FlushTask unused = before.syncs().flush();
+    LogSummary summary = before.files().summary();
     other.disk.processKill();
 
     PartitionLog resumed =
         PartitionLog.resume(before.id(), other.dir(), other.settings, summary, false, other.clock);
 
-    assertThat(resumed.needsFlush()).isTrue();
-    resumed.flushAndWait();
-    assertThat(resumed.recoveryPoint()).isEqualTo(1);
+    assertThat(resumed.syncs().needsFlush()).isTrue();
+    resumed.syncs().flushAndWait();
+    assertThat(resumed.syncs().recoveryPoint()).isEqualTo(1);
   }
 
   @Test
   void aResumedLogSyncsTheIndexesOfASegmentThatRolledAfterItsLastFlush() throws Exception {
     PartitionLog before = fixture.open();
     fixture.append(before, 0, "v");
-    before.flushAndWait();
-    before.roll();
-    FlushTask unused = before.flush();
-    LogSummary summary = before.summary();
+    before.syncs().flushAndWait();
+    before.rolls().roll();
+    FlushTask unused = before.syncs().flush();
+    LogSummary summary = before.files().summary();
     fixture.disk.processKill();
 
     PartitionLog resumed =
         PartitionLog.resume(
             before.id(), fixture.dir(), fixture.settings, summary, false, fixture.clock);
 
-    assertThat(resumed.needsFlush()).isTrue();
-    resumed.flushAndWait();
+    assertThat(resumed.syncs().needsFlush()).isTrue();
+    resumed.syncs().flushAndWait();
 
-    assertThat(resumed.recoveryPoint()).isEqualTo(1);
+    assertThat(resumed.syncs().recoveryPoint()).isEqualTo(1);
     String index = FileNames.of(0, FileNames.TIME_INDEX);
     int bytes = (int) fixture.dir().size(index);
     assertThat(bytes).isPositive();

@@ -38,20 +38,20 @@ class LogTruncationTest {
     for (int i = 0; i < 20; i++) {
       fixture.append(log, 1, "v" + i, "w" + i);
     }
-    int before = log.segmentCount();
-    log.truncateTo(21);
+    int before = log.files().segmentCount();
+    log.truncation().truncateTo(21);
     assertThat(log.logEndOffset()).isEqualTo(20);
-    assertThat(log.segmentCount()).isBetween(2, before - 1);
+    assertThat(log.files().segmentCount()).isBetween(2, before - 1);
     assertThat(fixture.append(log, 2, "x").baseOffset()).isEqualTo(20);
     assertThat(LogFixture.bases(log)).hasSize(11).endsWith(18L, 20L);
-    assertThat(log.epochForOffset(20)).isEqualTo(2);
+    assertThat(log.epochs().epochForOffset(20)).isEqualTo(2);
   }
 
   @Test
   void fullTruncationToTheLogStartLeavesAnEmptyLogThatAcceptsAppends() throws Exception {
     PartitionLog log = fixture.open();
     fixture.append(log, 1, "a");
-    log.truncateFullyAndStartAt(0);
+    log.truncation().truncateFullyAndStartAt(0);
     assertThat(log.logEndOffset()).isZero();
     assertThat(log.logStartOffset()).isZero();
     assertThat(fixture.dir().exists(FileNames.of(0, FileNames.LOG))).isTrue();
@@ -63,9 +63,9 @@ class LogTruncationTest {
   void fullTruncationMayStartAnywhere() throws Exception {
     PartitionLog log = fixture.open();
     fixture.append(log, 1, "a");
-    log.truncateFullyAndStartAt(100);
+    log.truncation().truncateFullyAndStartAt(100);
     assertThat(log.logStartOffset()).isEqualTo(100);
-    assertThat(log.latestEpoch()).isEqualTo(-1);
+    assertThat(log.epochs().latestEpoch()).isEqualTo(-1);
     assertThat(fixture.append(log, 2, "b").baseOffset()).isEqualTo(100);
     assertThat(fixture.openAfterKill(0).logStartOffset()).isEqualTo(100);
   }
@@ -76,16 +76,16 @@ class LogTruncationTest {
     fixture.settings =
         fixture.settings.withIndexIntervalBytes(0).withIndexBytes(64).withSegmentBytes(1 << 20);
     PartitionLog log = fixture.open();
-    while (log.segmentCount() < 2) {
+    while (log.files().segmentCount() < 2) {
       fixture.append(log, 1, "a");
     }
     long base = log.logEndOffset() - 1;
     for (int i = 0; i < 4; i++) {
       fixture.append(log, 1, "b");
     }
-    log.truncateTo(base);
+    log.truncation().truncateTo(base);
     assertThat(fixture.append(log, 2, "c").baseOffset()).isEqualTo(base);
-    assertThat(log.segmentCount()).isEqualTo(2);
+    assertThat(log.files().segmentCount()).isEqualTo(2);
   }
 
   @Test
@@ -95,33 +95,36 @@ class LogTruncationTest {
     PartitionLog log = fixture.open();
     List<Long> rolledAt = new ArrayList<>();
     while (rolledAt.size() < 3) {
-      int before = log.segmentCount();
+      int before = log.files().segmentCount();
       long base = fixture.append(log, 1, "a").baseOffset();
-      if (log.segmentCount() > before) {
+      if (log.files().segmentCount() > before) {
         rolledAt.add(base);
       }
     }
     long cut = rolledAt.get(0);
-    log.truncateTo(cut);
-    assertThat(log.segmentCount()).isEqualTo(2);
+    log.truncation().truncateTo(cut);
+    assertThat(log.files().segmentCount()).isEqualTo(2);
     for (long offset = cut; offset < rolledAt.get(1); offset++) {
       assertThat(fixture.append(log, 2, "b").baseOffset()).isEqualTo(offset);
-      assertThat(log.segmentCount()).as("at offset %d its index has room", offset).isEqualTo(2);
+      assertThat(log.files().segmentCount())
+          .as("at offset %d its index has room", offset)
+          .isEqualTo(2);
     }
     assertThat(fixture.append(log, 2, "c").baseOffset()).isEqualTo(rolledAt.get(1));
-    assertThat(log.segmentCount()).isEqualTo(3);
+    assertThat(log.files().segmentCount()).isEqualTo(3);
     List<Long> all = LongStream.rangeClosed(0, rolledAt.get(1)).boxed().toList();
     assertThat(LogFixture.bases(log)).isEqualTo(all);
     PartitionLog again = fixture.openAfterKill(0);
     assertThat(LogFixture.bases(again)).isEqualTo(all);
-    assertThat(again.epochStarts()).containsExactly(new EpochStart(1, 0), new EpochStart(2, cut));
+    assertThat(again.epochs().epochStarts())
+        .containsExactly(new EpochStart(1, 0), new EpochStart(2, cut));
   }
 
   @Test
   void anEmptyFollowerAcceptsTheBatchThatContainsTheLogStart() throws Exception {
     // KAFKA-6975
     PartitionLog log = fixture.open();
-    log.truncateFullyAndStartAt(7);
+    log.truncation().truncateFullyAndStartAt(7);
     log.appendReplicated(fixture.replicated(5, 1, "a", "b", "c", "d", "e"));
     assertThat(log.logStartOffset()).isEqualTo(7);
     assertThat(log.logEndOffset()).isEqualTo(10);
@@ -131,7 +134,7 @@ class LogTruncationTest {
   @Test
   void anEmptyFollowerKeepsItsEndWhenALaterBatchIsDamaged() throws Exception {
     PartitionLog log = fixture.open();
-    log.truncateFullyAndStartAt(7);
+    log.truncation().truncateFullyAndStartAt(7);
     ByteBuffer records =
         withDamagedLast(fixture.replicated(5, 1, "a", "b", "c"), fixture.replicated(8, 1, "d"));
 
@@ -181,7 +184,7 @@ class LogTruncationTest {
     assertThat(LogFixture.bases(log)).containsExactly(0L, 10L);
     LogRead read = log.read(4, 1000, true, 11);
     assertThat(read.nextOffset()).isEqualTo(11);
-    log.truncateTo(5);
+    log.truncation().truncateTo(5);
     assertThat(log.logEndOffset()).isEqualTo(1);
   }
 
@@ -205,7 +208,7 @@ class LogTruncationTest {
         Batches.transactional(9, 0, 0, fixture.clock.wallMs(), "t"), 1, AppendOrigin.COORDINATOR);
     fixture.append(log, 1, "b");
     assertThat(log.lastStableOffset(3)).isEqualTo(1);
-    log.truncateTo(1);
+    log.truncation().truncateTo(1);
     assertThat(log.lastStableOffset(1)).isEqualTo(1);
     fixture.append(log, 2, "c");
     assertThat(log.lastStableOffset(2)).isEqualTo(2);
@@ -217,7 +220,7 @@ class LogTruncationTest {
     fixture.append(log, 1, "a");
     fixture.append(log, 1, "b");
     fixture.disk.faults().failNext(dev.tidemark.virtual.DiskFaults.Change.SYNC, 0);
-    assertThatThrownBy(() -> log.truncateTo(1)).isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> log.truncation().truncateTo(1)).isInstanceOf(IOException.class);
     assertThatThrownBy(() -> fixture.append(log, 1, "c"))
         .isInstanceOf(AppendRejectedException.class);
   }
@@ -237,7 +240,7 @@ class LogTruncationTest {
     if (prepared != null) {
       prepared.run();
     }
-    log.truncateToAsync(1, prepared).runAndComplete();
+    log.truncation().truncateToAsync(1, prepared).runAndComplete();
 
     assertThat(log.lastStableOffset(1)).isZero();
     log.append(Batches.marker(9, 0, false, 1, nowMs), 2, AppendOrigin.COORDINATOR);
@@ -251,11 +254,11 @@ class LogTruncationTest {
       PartitionLog log = files.open();
       log.appendReplicated(files.replicated(0, 1, "a"));
       log.appendReplicated(files.replicated(10, 1, "b", "c"));
-      long announced = log.lowestEndDuringTruncation(offset);
+      long announced = log.truncation().lowestEndDuringTruncation(offset);
 
-      log.truncateTo(offset);
+      log.truncation().truncateTo(offset);
 
-      long restarted = files.openAfterKill(log.recoveryPoint()).logEndOffset();
+      long restarted = files.openAfterKill(log.syncs().recoveryPoint()).logEndOffset();
       assertThat(List.of(announced, log.logEndOffset(), restarted)).containsOnly(1L);
     }
   }
@@ -267,10 +270,10 @@ class LogTruncationTest {
       PartitionLog log = files.open();
       log.appendReplicated(files.replicated(0, 1, "a"));
       log.appendReplicated(files.replicated(10, 1, "b", "c"));
-      log.advanceLogStartOffset(start, 12);
-      assertThat(log.lowestEndDuringTruncation(11)).isZero();
+      log.retention().advanceLogStartOffset(start, 12);
+      assertThat(log.truncation().lowestEndDuringTruncation(11)).isZero();
 
-      log.truncateTo(11);
+      log.truncation().truncateTo(11);
 
       assertThat(List.of(log.logStartOffset(), log.logEndOffset())).containsOnly(start);
       log.appendReplicated(files.replicated(10, 1, "b", "c"));
@@ -283,9 +286,9 @@ class LogTruncationTest {
     PartitionLog log = fixture.open();
     log.appendReplicated(fixture.replicated(0, 1, "a"));
     log.appendReplicated(fixture.replicated(10, 1, "b", "c"));
-    log.advanceLogStartOffset(12, 12);
+    log.retention().advanceLogStartOffset(12, 12);
 
-    log.truncateTo(10);
+    log.truncation().truncateTo(10);
 
     assertThat(List.of(log.logStartOffset(), log.logEndOffset())).containsOnly(10L);
   }
@@ -307,12 +310,14 @@ class LogTruncationTest {
       files.compact(written);
       files.settings = files.settings.withCompact(isStillCompact).withDelete(!isStillCompact);
       PartitionLog log = files.openAfterCleanShutdown(written);
-      log.flushAndWait();
+      log.syncs().flushAndWait();
       assertThat(LogFixture.bases(log)).containsExactly(0L, 1L, 2L, 3L, 5L, 6L, 7L, 8L);
       files.disk.faults().failAt(files.disk.faults().changes() + changes);
 
       ThrowingCallable truncation =
-          isFull ? () -> log.truncateFullyAndStartAt(20) : () -> log.truncateTo(1);
+          isFull
+              ? () -> log.truncation().truncateFullyAndStartAt(20)
+              : () -> log.truncation().truncateTo(1);
       isDone = catchThrowable(truncation) == null && changes > 1;
 
       files.disk.faults().failAt(-1);
@@ -329,9 +334,9 @@ class LogTruncationTest {
     PartitionLog log = fixture.open();
     log.appendReplicated(fixture.replicated(0, 1, "a"));
     log.appendReplicated(fixture.replicated(10, 1, "b"));
-    log.truncateTo(5);
+    log.truncation().truncateTo(5);
     log.state().logEndOffset = 5; // as in the checkpoint of an earlier release
-    log.roll();
+    log.rolls().roll();
     log.appendReplicated(fixture.replicated(5, 2, "c"));
 
     assertThat(LogFixture.bases(fixture.openAfterCleanShutdown(log))).containsExactly(0L, 5L);
@@ -342,7 +347,7 @@ class LogTruncationTest {
     LogFixture files = new LogFixture();
     PartitionLog copy = files.open();
     copy.manifest().apply(new LogEdit.SetStart(1));
-    copy.truncateFullyAndStartAt(1);
+    copy.truncation().truncateFullyAndStartAt(1);
 
     copy.appendReplicated(files.replicated(0, 1, "deleted", "kept"));
     copy.appendReplicated(files.replicated(2, 1, "next"));
@@ -356,11 +361,11 @@ class LogTruncationTest {
     LogFixture files = new LogFixture();
     PartitionLog copy = files.open();
     files.append(copy, 1, "a", "b");
-    copy.advanceLogStartOffset(1, 2);
+    copy.retention().advanceLogStartOffset(1, 2);
     copy.manifest().apply(new LogEdit.SetStart(1));
     copy.manifest().commit();
 
-    copy.truncateTo(0);
+    copy.truncation().truncateTo(0);
     files.append(copy, 2, "c", "d");
 
     assertThat(files.openAfterKill(0).logStartOffset()).isZero();

@@ -67,7 +67,7 @@ class LogViewTest {
   void aSearchReadsOnlyInTheBackgroundAndFindsWhatTheLogFinds(long seed) throws Exception {
     PartitionLog log = randomLog(fixture, seed);
     Random random = new Random(seed);
-    log.advanceLogStartOffset(random.nextInt(100), log.logEndOffset());
+    log.retention().advanceLogStartOffset(random.nextInt(100), log.logEndOffset());
     cache.evictAll();
     for (int i = 0; i < 100; i++) {
       long timestampMs = i % 5 == 0 ? MAX_TIMESTAMP : fixture.clock.wallMs() + random.nextInt(400);
@@ -80,8 +80,8 @@ class LogViewTest {
           .containsExactly(
               Optional.ofNullable(
                   timestampMs == MAX_TIMESTAMP
-                      ? log.maxTimestamp(end)
-                      : log.offsetForTimestamp(timestampMs, end)));
+                      ? log.lookups().maxTimestamp(end)
+                      : log.lookups().offsetForTimestamp(timestampMs, end)));
     }
   }
 
@@ -90,18 +90,18 @@ class LogViewTest {
     PartitionLog log = randomLog(fixture, 1);
     startSearch(log, 0, log.logEndOffset());
     fixture.append(log, 1, "v");
-    log.roll();
+    log.rolls().roll();
     shard.runAll();
-    assertThat(results).containsExactly(Optional.of(log.offsetForTimestamp(0, 1)));
+    assertThat(results).containsExactly(Optional.of(log.lookups().offsetForTimestamp(0, 1)));
 
     startSearch(log, 0, log.logEndOffset());
-    log.truncateTo(400);
+    log.truncation().truncateTo(400);
     shard.runAll();
     assertThat(results).containsExactly(OUTDATED);
 
-    log.advanceLogStartOffset(300, 300);
+    log.retention().advanceLogStartOffset(300, 300);
     startSearch(log, 0, log.logEndOffset());
-    assertThat(log.deleteOldSegments(300)).isPositive();
+    assertThat(log.retention().deleteOldSegments(300)).isPositive();
     List<String> files = fixture.dir().list();
     shard.runAll();
     assertThat(results).containsExactly(OUTDATED);
@@ -132,7 +132,7 @@ class LogViewTest {
       PartitionLog log = randomLog(new LogFixture(), seed);
       PartitionLog expected = randomLog(new LogFixture(), seed);
       long offset = new Random(seed).nextLong(log.logEndOffset());
-      expected.truncateTo(offset);
+      expected.truncation().truncateTo(offset);
 
       PreparedTruncation prepared = new PreparedTruncation(log, offset);
       prepared.run();
@@ -141,7 +141,7 @@ class LogViewTest {
           log.dir().delete(name); // a replay would fail without it
         }
       }
-      log.truncateToAsync(offset, prepared).runAndComplete();
+      log.truncation().truncateToAsync(offset, prepared).runAndComplete();
 
       assertSameProducers(log, expected);
     }
@@ -154,13 +154,13 @@ class LogViewTest {
     PreparedTruncation prepared = new PreparedTruncation(log, 300);
     prepared.run();
     for (PartitionLog one : List.of(log, expected)) {
-      one.truncateTo(100);
+      one.truncation().truncateTo(100);
       while (one.logEndOffset() < 310) {
         fixture.append(one, 2, "v");
       }
     }
-    expected.truncateTo(300);
-    log.truncateToAsync(300, prepared).runAndComplete();
+    expected.truncation().truncateTo(300);
+    log.truncation().truncateToAsync(300, prepared).runAndComplete();
     assertSameProducers(log, expected);
   }
 

@@ -18,10 +18,10 @@ class NewLogDirectoryTest {
   void aLogThatRestartsAtAHigherOffsetKeepsItsRecordsThroughAKill() throws Exception {
     PartitionLog log =
         PartitionLog.empty(LogFixture.ID, directory, fixture.settings, fixture.clock);
-    log.truncateFullyAndStartAt(100);
+    log.truncation().truncateFullyAndStartAt(100);
     directory.create();
     log.appendReplicated(fixture.replicated(100, 1, "a"));
-    log.flushAndWait();
+    log.syncs().flushAndWait();
 
     assertThat(fixture.openAfterKill(0).logEndOffset()).isEqualTo(101);
   }

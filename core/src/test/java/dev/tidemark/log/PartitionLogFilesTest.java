@@ -74,7 +74,7 @@ class PartitionLogFilesTest {
       expected.add((i + 1) + "=v" + (i + 1));
     }
     assertThat(values(log, 0)).isEqualTo(expected);
-    assertThat(log.segmentCount()).isGreaterThan(4);
+    assertThat(log.files().segmentCount()).isGreaterThan(4);
     log.close(true);
     try (PartitionLog again = open(new LogOpenOptions(true, 200, 0), settings)) {
       assertThat(again.logEndOffset()).isEqualTo(200);
@@ -83,7 +83,7 @@ class PartitionLogFilesTest {
     }
     try (PartitionLog again = open(new LogOpenOptions(false, 0, 0), settings)) {
       assertThat(values(again, 0)).isEqualTo(expected);
-      assertThat(again.epochStarts()).containsExactly(new EpochStart(3, 0));
+      assertThat(again.epochs().epochStarts()).containsExactly(new EpochStart(3, 0));
     }
   }
 }

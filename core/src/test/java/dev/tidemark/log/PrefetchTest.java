@@ -135,7 +135,7 @@ class PrefetchTest {
     long start = log.logEndOffset();
     for (int i = 0; i < 60; i++) {
       if (i % 10 == 0) {
-        log.roll();
+        log.rolls().roll();
       }
       log.appendReplicated(
           Batches.plain(shard.clock().wallMs(), "x".repeat(random.nextInt(9_000)))
@@ -146,7 +146,7 @@ class PrefetchTest {
             Batches.plain(shard.clock().wallMs(), "x")
                 .putLong(0, log.logEndOffset() + 2)
                 .putInt(12, 0));
-        log.truncateTo(log.logEndOffset() - 1);
+        log.truncation().truncateTo(log.logEndOffset() - 1);
       }
     }
     for (int maxBytes : new int[] {1, 3_000, 20_000}) {

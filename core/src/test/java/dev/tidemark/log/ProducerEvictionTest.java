@@ -34,7 +34,7 @@ class ProducerEvictionTest {
     PartitionLog crowded = withProducers(fixture.open(), 100, 1);
     append(crowded, 0, 1, 1);
     FakeShard shard = new FakeShard();
-    crowded.useBackground(shard);
+    crowded.files().useBackground(shard);
 
     ProducerEviction.run(List.of(crowded, quiet), 40, Long.MAX_VALUE);
 
@@ -52,7 +52,7 @@ class ProducerEvictionTest {
   void producersThatReuseTruncatedOffsetsAreRecovered() throws Exception {
     PartitionLog log = withProducers(fixture.open(), 50, 1);
     log.evictProducers(10, Long.MAX_VALUE);
-    log.truncateTo(0);
+    log.truncation().truncateTo(0);
     withProducers(log, 50, 2);
 
     assertThat(fixture.openAfterKill(0).producers().count()).isEqualTo(50);

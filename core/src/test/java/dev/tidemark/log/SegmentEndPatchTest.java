@@ -52,9 +52,9 @@ class SegmentEndPatchTest {
   @ValueSource(booleans = {false, true})
   void aPatchOfASegmentsLastBatchMustReachItsEndOffset(boolean rolls) throws Exception {
     PartitionLog log = logWith(0, 2, 3);
-    log.truncateTo(3);
+    log.truncation().truncateTo(3);
     if (rolls) {
-      log.roll();
+      log.rolls().roll();
     }
 
     assertThat(patch(log, 3, 1)).isFalse();
@@ -64,9 +64,9 @@ class SegmentEndPatchTest {
   @Test
   void aSegmentBeforeAMarkedGapIsPatched() throws Exception {
     PartitionLog log = logWith(0, 1, 5);
-    log.truncateTo(4);
+    log.truncation().truncateTo(4);
     log.state().logEndOffset = 4; // as in the checkpoint of an earlier release
-    log.roll();
+    log.rolls().roll();
 
     assertThat(patch(log, 4, 1)).isTrue();
   }

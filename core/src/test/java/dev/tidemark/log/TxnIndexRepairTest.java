@@ -36,7 +36,7 @@ class TxnIndexRepairTest {
     background = new HeldBackground();
     expected = new ArrayList<>();
     log = fixture.open();
-    log.useBackground(background);
+    log.files().useBackground(background);
     runBackground();
     abort(aborts);
   }
@@ -57,9 +57,9 @@ class TxnIndexRepairTest {
   }
 
   private void lose(String name) throws IOException {
-    log.flushAndWait();
-    log.releaseIdleFiles();
-    log.releaseIdleFiles();
+    log.syncs().flushAndWait();
+    log.files().releaseIdleFiles();
+    log.files().releaseIdleFiles();
     fixture.dir().delete(name);
   }
 
@@ -99,7 +99,7 @@ class TxnIndexRepairTest {
     assertRejected();
     abort(2);
     if (rolls) {
-      log.roll();
+      log.rolls().roll();
       abort(1);
     }
     runBackground();
@@ -111,7 +111,7 @@ class TxnIndexRepairTest {
   @ValueSource(ints = {0, 1, 119, 120, 121, 240, 249})
   void aTruncatedIndexStillMatchesItsSums(int kept) throws Exception {
     start(250);
-    log.truncateTo(2L * kept);
+    log.truncation().truncateTo(2L * kept);
     expected.subList(kept, 250).clear();
     assertThat(listed()).isEqualTo(expected);
     abort(125);
@@ -126,7 +126,7 @@ class TxnIndexRepairTest {
     start(3);
     lose(INDEX);
     assertRejected();
-    log.truncateTo(2);
+    log.truncation().truncateTo(2);
     expected.subList(1, 3).clear();
     abort(3);
     assertRebuilt();
@@ -135,7 +135,7 @@ class TxnIndexRepairTest {
   @Test
   void aRunningFlushSurvivesTheSwap() throws Exception {
     start(2);
-    FlushTask flush = log.flush();
+    FlushTask flush = log.syncs().flush();
     fixture.truncateFile(INDEX, 0);
     assertRejected();
     runBackground();
@@ -148,7 +148,7 @@ class TxnIndexRepairTest {
   void aTransactionThatBeganInAnEarlierSegmentIsListed(boolean losesSnapshot) throws Exception {
     start(1);
     log.append(Batches.keyed(9, 0, 0, true, 1, "k", "aborted"), 1, AppendOrigin.COORDINATOR);
-    log.roll();
+    log.rolls().roll();
     log.append(Batches.marker(9, 0, false, 0, 1), 1, AppendOrigin.COORDINATOR);
     expected = listed();
     lose(FileNames.of(3, FileNames.TXN_INDEX));
@@ -163,7 +163,7 @@ class TxnIndexRepairTest {
   void aRollDoesNotWriteTheChecksumOfADamagedIndex() throws Exception {
     start(2);
     fixture.overwrite(INDEX, 9, (byte) 7);
-    log.roll();
+    log.rolls().roll();
     log = fixture.openAfterCleanShutdown(log);
     assertThat(listed()).isEqualTo(expected);
   }
@@ -172,8 +172,8 @@ class TxnIndexRepairTest {
   void aLogThatWasResumedUncheckedChecksItsIndexOnFirstUse() throws Exception {
     start(2);
     log.close(true);
-    var stored = ByteBuffer.allocate(log.summary().sizeInBytes());
-    log.summary().write(stored);
+    var stored = ByteBuffer.allocate(log.files().summary().sizeInBytes());
+    log.files().summary().write(stored);
     fixture.truncateFile(INDEX, 34);
     log =
         PartitionLog.resume(
@@ -183,7 +183,7 @@ class TxnIndexRepairTest {
             LogSummary.read(stored.flip()),
             true,
             fixture.clock);
-    log.useBackground(background);
+    log.files().useBackground(background);
     abort(1);
     assertRejected();
     assertRebuilt();
@@ -213,8 +213,8 @@ class TxnIndexRepairTest {
         lose(INDEX);
         assertRejected();
         abort(1);
-        log.roll();
-        log.flushAndWait();
+        log.rolls().roll();
+        log.syncs().flushAndWait();
         fixture.disk.faults().powerOffAt(fixture.disk.faults().changes() + change);
         isInterrupted = catchThrowable(this::runBackground) instanceof PowerLossError;
         fixture.disk.faults().powerOffAt(-1);

@@ -24,11 +24,11 @@ class UncommittedMarkerCompactionTest {
     log.append(Batches.keyed(-1, 0, 0, false, nowMs, "a", "old"), 1, AppendOrigin.CLIENT);
     log.append(
         Batches.keyed(PRODUCER_ID, 0, 0, true, nowMs, "a", "new"), 1, AppendOrigin.COORDINATOR);
-    log.roll();
+    log.rolls().roll();
     log.append(Batches.marker(PRODUCER_ID, 0, true, 0, nowMs), 1, AppendOrigin.COORDINATOR);
-    log.flushAndWait();
+    log.syncs().flushAndWait();
     if (restarts) {
-      LogSummary summary = log.summary();
+      LogSummary summary = log.files().summary();
       fixture.disk.processKill();
       log =
           PartitionLog.resume(

@@ -366,6 +366,6 @@ class BrokerRestartTest {
     broker = SimBroker.started(disk, clock);
 
     assertThat(client().latest(TOPIC)).isEqualTo(20);
-    assertThat(broker.leader(TOPIC).log().recoveryPoint()).isZero();
+    assertThat(broker.leader(TOPIC).log().syncs().recoveryPoint()).isZero();
   }
 }

@@ -372,7 +372,7 @@ class SingleRaftVoterTest {
             new VirtualClock(WALL_MS));
     for (int i = 0; i < 3; i++) {
       if (i == 2) {
-        log.roll();
+        log.rolls().roll();
       }
       List<ApiMessageAndVersion> records = List.of(QuorumMember.record("t" + i));
       log.append(MetadataBatches.encode(records, i, 1, WALL_MS), 1, AppendOrigin.METADATA);

@@ -60,7 +60,7 @@ class DamagedBaseOffsetTest {
     if (leaderHasDeleted) {
       cluster.leader(1).deleteRecordsBelow(1);
     }
-    cluster.node(2).log.truncateFullyAndStartAt(1);
+    cluster.node(2).log.truncation().truncateFullyAndStartAt(1);
     String segment = "%s/%020d.log".formatted(log.dir().path(), 0);
     cluster.node(1).disk.rot(segment, position + Long.BYTES - 1, 1);
 
@@ -77,7 +77,7 @@ class DamagedBaseOffsetTest {
     PartitionLog log = cluster.node(1).log;
     for (String value : values(BATCHES)) {
       if (log.logEndOffset() == PER_SEGMENT) {
-        log.roll();
+        log.rolls().roll();
       }
       cluster.produce(1, false, value);
     }

@@ -50,7 +50,7 @@ class DamagedTruncationTest {
     cluster.fetch(1);
 
     assertThat(log.logEndOffset()).isEqualTo(BATCHES);
-    assertThat(log.isDamaged()).isTrue();
+    assertThat(log.status().isDamaged()).isTrue();
   }
 
   /** The batch would seem to end before a gap, and the truncation would end the log there. */
@@ -62,7 +62,7 @@ class DamagedTruncationTest {
     cluster.fetch(1);
 
     assertThat(log.logEndOffset()).isEqualTo(BATCHES);
-    assertThat(log.isDamaged()).isTrue();
+    assertThat(log.status().isDamaged()).isTrue();
   }
 
   /** No other replica has these records, so no repair could ever unblock the truncation. */
@@ -73,6 +73,6 @@ class DamagedTruncationTest {
 
     cluster.fetch(1);
 
-    assertThat(log.isDamaged()).isTrue();
+    assertThat(log.status().isDamaged()).isTrue();
   }
 }

@@ -87,7 +87,7 @@ class LostTailsTest {
     PartitionLog log = logToTruncate();
     LostTails tails = new LostTails(ReplicaCluster.ID, dir(), 1 << 20);
     keep(log, tails, 2, 5, 1, 99);
-    log.truncateTo(2);
+    log.truncation().truncateTo(2);
     assertThat(log.logEndOffset()).isEqualTo(1);
     assertThat(tails.all().get(0).removed().firstOffset()).isEqualTo(1);
     assertThat(tails.all().get(0).removed().records()).isEqualTo(6);
@@ -129,9 +129,9 @@ class LostTailsTest {
     int bytes = StoredRecord.bytes(log, 1, 7).remaining();
     LostTails tails = new LostTails(ReplicaCluster.ID, dir(), bytes);
     keep(log, tails, 4, 5, 1, 99);
-    log.truncateTo(4);
+    log.truncation().truncateTo(4);
     keep(log, tails, 1, 6, 1, 100);
-    log.truncateTo(1);
+    log.truncation().truncateTo(1);
     append(log, 7, "1", "2", "3", "4", "5", "6", "7", "8", "9");
     keep(log, tails, 1, 8, 1, 101);
     assertThat(tails.all()).hasSize(3);
@@ -155,7 +155,7 @@ class LostTailsTest {
     for (int i = 0; i <= LostTails.MAX_LISTED; i++) {
       append(log, i, "v");
       keep(log, tails, 0, i + 1, 0, i);
-      log.truncateTo(0);
+      log.truncation().truncateTo(0);
     }
     assertThat(tails.all()).hasSize(LostTails.MAX_LISTED);
     assertThat(tails.all().get(0).atMs()).isEqualTo(1);
@@ -166,7 +166,7 @@ class LostTailsTest {
     PartitionLog log = logToTruncate();
     LostTails tails = new LostTails(ReplicaCluster.ID, dir(), 1 << 20);
     keep(log, tails, 1, 5, 1, 99);
-    log.truncateTo(1);
+    log.truncation().truncateTo(1);
     List<LostTail> before = tails.all();
     disk.processKill();
     LostTails after = new LostTails(ReplicaCluster.ID, dir(), 1 << 20);
@@ -203,7 +203,7 @@ class LostTailsTest {
     for (long change = 0; !finished; change++) {
       disk = new VirtualDisk(change);
       PartitionLog log = logToTruncate();
-      log.flushAndWait();
+      log.syncs().flushAndWait();
       ByteBuffer removed = StoredRecord.bytes(log, 1, 7);
       disk.faults().powerOffAt(disk.faults().changes() + change);
       try {
@@ -226,7 +226,7 @@ class LostTailsTest {
 
   private void truncate(PartitionLog log) throws Exception {
     keep(log, new LostTails(ReplicaCluster.ID, dir(), 1 << 20), 1, 5, 1, 99);
-    log.truncateTo(1);
+    log.truncation().truncateTo(1);
   }
 
   /**

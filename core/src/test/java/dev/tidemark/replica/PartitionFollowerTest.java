@@ -140,7 +140,7 @@ class PartitionFollowerTest {
     cluster.produce(1, LEADER, "a");
     cluster.produce(1, LEADER, "b");
     cluster.catchUp();
-    cluster.leader(1).log().advanceLogStartOffset(1, 2);
+    cluster.leader(1).log().retention().advanceLogStartOffset(1, 2);
     cluster.fetch(2);
     assertThat(cluster.node(2).log.logStartOffset()).isEqualTo(1);
   }
@@ -154,7 +154,7 @@ class PartitionFollowerTest {
     for (int i = 0; i < 4; i++) {
       cluster.produce(1, LEADER, "v" + i);
     }
-    cluster.leader(1).log().advanceLogStartOffset(3, 5);
+    cluster.leader(1).log().retention().advanceLogStartOffset(3, 5);
 
     assertThat(cluster.fetch(2)).isEqualTo(FollowerStep.LIST_OFFSETS);
     assertThat(cluster.end(2)).isEqualTo(1);
@@ -173,7 +173,7 @@ class PartitionFollowerTest {
     cluster.fence(2);
     cluster.produce(1, LEADER, "0", "1", "2", "3", "4");
     cluster.produce(1, LEADER, "5", "6", "7", "8", "9");
-    cluster.leader(1).log().advanceLogStartOffset(7, 10);
+    cluster.leader(1).log().retention().advanceLogStartOffset(7, 10);
     cluster.fetch(2);
     cluster.fetch(2);
     cluster.fetch(2);
@@ -208,7 +208,7 @@ class PartitionFollowerTest {
     cluster.fence(2);
     cluster.fence(3);
     cluster.produce(1, LEADER, "b", "c");
-    cluster.leader(1).log().advanceLogStartOffset(3, 3);
+    cluster.leader(1).log().retention().advanceLogStartOffset(3, 3);
     cluster.fetch(3);
     cluster.fetch(3);
     assertThat(cluster.follower(3).position().fetchOffset()).isEqualTo(3);
@@ -276,20 +276,20 @@ class PartitionFollowerTest {
   void aTruncationWaitsForARollThatStartsWhileTheCheckpointIsLowered() throws Exception {
     ReplicaCluster cluster = withOneRecordEverywhere();
     ReplicaNode node = cluster.node(2);
-    node.log.useBackground(node.background);
+    node.log.files().useBackground(node.background);
     ArrayDeque<Runnable> lowered = new ArrayDeque<>();
     node.whenLowered = lowered::add;
     PartitionFollower follower = cluster.follower(2);
     follower.onFetchResponse(
         follower.position(), LeaderResponse.failed(Errors.OFFSET_OUT_OF_RANGE));
     follower.onLeaderOffsets(follower.position(), 5, 9);
-    node.log.advanceLogStartOffset(1, 1);
-    node.log.deleteOldSegments(1);
-    assertThat(node.log.isRolling()).isTrue();
+    node.log.retention().advanceLogStartOffset(1, 1);
+    node.log.retention().deleteOldSegments(1);
+    assertThat(node.log.rolls().isRolling()).isTrue();
 
     node.whenLowered = Runnable::run;
     lowered.remove().run();
-    assertThat(node.log.isRolling()).as("the roll is left to the background").isTrue();
+    assertThat(node.log.rolls().isRolling()).as("the roll is left to the background").isTrue();
     node.work();
     assertThat(follower.step()).isEqualTo(FollowerStep.FETCH);
     assertThat(cluster.end(2)).isEqualTo(5);
@@ -337,7 +337,7 @@ class PartitionFollowerTest {
     assertThat(follower.position().lastFetchedEpoch()).isEqualTo(2);
     cluster.node(2).afterTruncation(follower.onFetchResponse(follower.position(), diverging(1, 5)));
     assertThat(cluster.end(2)).isEqualTo(2);
-    assertThat(follower.log().epochStarts()).containsExactly(new EpochStart(0, 0));
+    assertThat(follower.log().epochs().epochStarts()).containsExactly(new EpochStart(0, 0));
   }
 
   @Test
@@ -463,7 +463,7 @@ class PartitionFollowerTest {
     assertThat(follower.checkConsumerOffset(0)).isEqualTo(Errors.NONE);
     assertThat(follower.checkConsumerOffset(2)).isEqualTo(Errors.NONE);
     assertThat(follower.checkConsumerOffset(3)).isEqualTo(Errors.OFFSET_NOT_AVAILABLE);
-    follower.log().advanceLogStartOffset(1, 1);
+    follower.log().retention().advanceLogStartOffset(1, 1);
     assertThat(follower.checkConsumerOffset(0)).isEqualTo(Errors.OFFSET_OUT_OF_RANGE);
   }
 

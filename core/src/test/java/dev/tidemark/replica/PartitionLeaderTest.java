@@ -92,8 +92,8 @@ class PartitionLeaderTest {
     background.throwsOnSubmission = true;
 
     assertThatThrownBy(leader::startFlush).hasMessage("injected");
-    assertThat(leader.log().hasFailedUnexpectedly()).isTrue();
-    assertThat(leader.log().isFlushing()).isFalse();
+    assertThat(leader.log().status().hasFailedUnexpectedly()).isTrue();
+    assertThat(leader.log().syncs().isFlushing()).isFalse();
   }
 
   @Test
@@ -147,7 +147,7 @@ class PartitionLeaderTest {
     assertThat(background.size()).isZero();
     timers.advanceMs(1);
     background.runNext();
-    assertThat(leader.log().syncedEndOffset()).isEqualTo(1);
+    assertThat(leader.log().syncs().syncedEndOffset()).isEqualTo(1);
   }
 
   @Test
@@ -156,19 +156,19 @@ class PartitionLeaderTest {
     PartitionLeader leader = leader(LogConfig.defaults());
     produce(leader, "a", "b");
     leader.onCommitted(new CommittedPartition(1, 4, 4, List.of(1), List.of(1)));
-    assertThat(leader.log().endOffsetForEpoch(4)).isEqualTo(new EpochEnd(4, 2));
+    assertThat(leader.log().epochs().endOffsetForEpoch(4)).isEqualTo(new EpochEnd(4, 2));
     produce(leader, "c");
     leader.close();
 
     PartitionLog log = openLog(LogConfig.defaults());
     PartitionLeader next = leader(log, 5);
-    assertThat(next.log().endOffsetForEpoch(5)).isEqualTo(new EpochEnd(5, 3));
-    assertThat(next.log().endOffsetForEpoch(4)).isEqualTo(new EpochEnd(4, 3));
+    assertThat(next.log().epochs().endOffsetForEpoch(5)).isEqualTo(new EpochEnd(5, 3));
+    assertThat(next.log().epochs().endOffsetForEpoch(4)).isEqualTo(new EpochEnd(4, 3));
     next.onCommitted(new CommittedPartition(1, 7, 7, List.of(1), List.of(1)));
     produce(next, "d");
-    assertThat(next.log().endOffsetForEpoch(7)).isEqualTo(new EpochEnd(7, 4));
-    assertThat(next.log().endOffsetForEpoch(6)).isEqualTo(new EpochEnd(4, 3));
-    assertThat(next.log().endOffsetForEpoch(8)).isEqualTo(EpochEnd.UNDEFINED);
+    assertThat(next.log().epochs().endOffsetForEpoch(7)).isEqualTo(new EpochEnd(7, 4));
+    assertThat(next.log().epochs().endOffsetForEpoch(6)).isEqualTo(new EpochEnd(4, 3));
+    assertThat(next.log().epochs().endOffsetForEpoch(8)).isEqualTo(EpochEnd.UNDEFINED);
   }
 
   @Test

@@ -223,7 +223,7 @@ final class ReplicaHistory {
       long highWatermark = leader.highWatermark();
       long start = leader.log().logStartOffset();
       long newStart = start + random.nextInt((int) (highWatermark - start + 1));
-      leader.log().advanceLogStartOffset(newStart, highWatermark);
+      leader.log().retention().advanceLogStartOffset(newStart, highWatermark);
       deletedTo = Math.max(deletedTo, newStart);
     }
   }
@@ -375,8 +375,8 @@ final class ReplicaHistory {
                   node.log.logStartOffset(),
                   node.log.logEndOffset(),
                   cluster.highWatermark(node.id),
-                  node.log.syncedEndOffset(),
-                  node.log.epochStarts(),
+                  node.log.syncs().syncedEndOffset(),
+                  node.log.epochs().epochStarts(),
                   node.log.failure()));
     }
     return text.toString();

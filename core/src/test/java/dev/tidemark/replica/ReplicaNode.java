@@ -133,7 +133,7 @@ final class ReplicaNode implements BrokerRegistry, Checkpoints {
   }
 
   void checkpointRecoveryPoint() {
-    recoveryPoint = log.recoveryPoint();
+    recoveryPoint = log.syncs().recoveryPoint();
   }
 
   @Override

@@ -203,7 +203,7 @@ class ReplicatedLeaderTest {
       cluster.produce(1, LEADER, "v" + i);
     }
     cluster.catchUp();
-    cluster.leader(1).log().advanceLogStartOffset(3, 5);
+    cluster.leader(1).log().retention().advanceLogStartOffset(3, 5);
     FollowerFetch below =
         new FollowerFetch(2, cluster.node(2).ownEpoch, 0, 2, 0, 0, 0, EVERYTHING, true);
     assertThat(DirectFetch.from(cluster.leader(1), below).error())

@@ -30,7 +30,8 @@ class ReplicationCasesTest {
     cluster.controller.elect(2);
     cluster.publishTo(2); // leads from 10 on and writes nothing
     cluster.elect(2); // and once more
-    assertThat(cluster.leader(2).log().endOffsetForEpoch(0)).isEqualTo(new EpochEnd(0, 10));
+    assertThat(cluster.leader(2).log().epochs().endOffsetForEpoch(0))
+        .isEqualTo(new EpochEnd(0, 10));
     assertThat(cluster.sendFetch(3).response().diverging()).isEqualTo(new EpochEnd(0, 10));
     cluster.fetch(3);
     assertThat(cluster.end(3)).isEqualTo(10);
@@ -152,8 +153,10 @@ class ReplicationCasesTest {
     cluster.elect(1);
     cluster.produce(1, LEADER, "e");
     PartitionLog leaders = cluster.leader(1).log();
-    leaders.advanceLogStartOffset(3, 5);
-    assertThat(leaders.endOffsetForEpoch(1)).as("it diverges").isEqualTo(new EpochEnd(0, 4));
+    leaders.retention().advanceLogStartOffset(3, 5);
+    assertThat(leaders.epochs().endOffsetForEpoch(1))
+        .as("it diverges")
+        .isEqualTo(new EpochEnd(0, 4));
 
     cluster.restart(2);
     assertThat(cluster.follower(2).position().fetchOffset()).isEqualTo(2);
@@ -193,7 +196,7 @@ class ReplicationCasesTest {
     cluster.elect(2);
     produceOneByOne(cluster, 2, 5);
     cluster.fence(3);
-    cluster.leader(2).log().advanceLogStartOffset(logStartOffset, 10);
+    cluster.leader(2).log().retention().advanceLogStartOffset(logStartOffset, 10);
     return cluster;
   }
 

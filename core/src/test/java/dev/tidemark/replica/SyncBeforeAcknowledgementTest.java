@@ -112,7 +112,7 @@ class SyncBeforeAcknowledgementTest {
       reset();
       PartitionLog before = open(SYNCING);
       append(lead(before), 0);
-      LogSummary left = Objects.requireNonNull(before.summary());
+      LogSummary left = Objects.requireNonNull(before.files().summary());
       disk.processKill();
       background = new HeldBackground();
       PartitionLog log = PartitionLog.resume(ID, dir(), SYNCING, left, false, clock);
@@ -189,7 +189,7 @@ class SyncBeforeAcknowledgementTest {
     background.runNext();
     leader.startFlush(); // as periodic work does
     assertThat(background.size()).isZero();
-    assertThat(leader.log().syncedEndOffset()).isZero();
+    assertThat(leader.log().syncs().syncedEndOffset()).isZero();
     leader.whenStored(1, acknowledged::add);
     leader.whenCommitted(1, acknowledged::add);
     assertThat(acknowledged)
@@ -216,7 +216,7 @@ class SyncBeforeAcknowledgementTest {
     append(leader, 1);
     timers.advanceMs(500);
     background.runNext();
-    assertThat(leader.log().syncedEndOffset()).isEqualTo(2);
+    assertThat(leader.log().syncs().syncedEndOffset()).isEqualTo(2);
     assertThat(timers.size()).as("the longer time is forgotten").isZero();
   }
 }

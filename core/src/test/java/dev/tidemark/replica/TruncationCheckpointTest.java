@@ -28,7 +28,7 @@ class TruncationCheckpointTest {
     ReplicaCluster cluster = new ReplicaCluster(2, 1).start();
     cluster.produce(1, false, "deleted", "deleted", "kept");
     cluster.catchUp();
-    cluster.node(1).log.advanceLogStartOffset(2, 3);
+    cluster.node(1).log.retention().advanceLogStartOffset(2, 3);
     cluster.catchUp();
     ReplicaNode node = cluster.node(2);
     node.checkpointedLogStart = 2;

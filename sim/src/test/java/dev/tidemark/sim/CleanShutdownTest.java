@@ -23,7 +23,7 @@ class CleanShutdownTest {
     }
     ClusterNode successor = cluster.broker(2);
     PartitionLog log = successor.insight().replica(TOPIC, 0).log();
-    assertThat(log.syncedEndOffset()).as("the rest is only in the journal").isLessThan(5);
+    assertThat(log.syncs().syncedEndOffset()).as("the rest is only in the journal").isLessThan(5);
     ExceptionTrap trap = ExceptionTrap.within("PartitionLeader", PortCall.CLOCK);
     successor.machine().setTrap(trap, (shard, failure) -> {});
     cluster.broker(1).kill();
@@ -32,7 +32,7 @@ class CleanShutdownTest {
     successor.stop();
     cluster.await(() -> successor.insight() == null);
 
-    assertThat(log.syncedEndOffset()).isEqualTo(5);
+    assertThat(log.syncs().syncedEndOffset()).isEqualTo(5);
   }
 
   @Test
@@ -42,12 +42,12 @@ class CleanShutdownTest {
     assertThat(cluster.produceAll(1, TOPIC, "x".repeat(600))).isEqualTo(Errors.NONE);
     PartitionLog log = cluster.leader(1, TOPIC).log();
     var unused = cluster.produce(1, TOPIC, 1, 5_000, "x".repeat(600));
-    cluster.await(log::isRolling);
+    cluster.await(log.rolls()::isRolling);
     cluster.await(cluster.delayNextAccess(1, TOPIC, 20_000));
 
     cluster.broker(1).stop();
-    cluster.await(() -> !log.isRolling());
+    cluster.await(() -> !log.rolls().isRolling());
 
-    assertThat(log.syncedEndOffset()).as("closing has not begun").isZero();
+    assertThat(log.syncs().syncedEndOffset()).as("closing has not begun").isZero();
   }
 }

@@ -208,7 +208,7 @@ class LostTailLifecycleTest {
     ClusterDriver cluster = afterAFailover(9);
     assertThat(cluster.produceAll(2, "t", "d", "e", "f")).isEqualTo(Errors.NONE);
     assertThat(cluster.produceAll(2, "t", "g")).isEqualTo(Errors.NONE);
-    cluster.leader(2, "t").log().advanceLogStartOffset(4, 5);
+    cluster.leader(2, "t").log().retention().advanceLogStartOffset(4, 5);
     cluster.broker(1).start();
     cluster.await(() -> cluster.isr("t").size() == 2);
     assertThat(list(cluster, 2)).isEmpty();

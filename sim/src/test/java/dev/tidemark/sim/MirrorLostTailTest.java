@@ -110,7 +110,7 @@ class MirrorLostTailTest {
     mirror.reassign(T, List.of(1));
     mirror.await(() -> mirror.state(T).replicas.length == 1);
     loseAndReplaceSecondRecord("lost");
-    mirror.role(1, T).log().flushAndWait();
+    mirror.role(1, T).log().syncs().flushAndWait();
     awaitResignation();
     long before = mirror.faults(1).changes();
     mirror.await(() -> mirror.faults(1).changes() >= before + changes);

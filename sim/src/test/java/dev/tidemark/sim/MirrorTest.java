@@ -65,7 +65,8 @@ class MirrorTest {
 
     assertThat(read(mirror, T)).containsExactly("a", "b", "c");
     PartitionLeader leader = awaitLeader(mirror, T);
-    assertThat(leader.log().epochStarts()).isEqualTo(awaitLeader(source, T).log().epochStarts());
+    assertThat(leader.log().epochs().epochStarts())
+        .isEqualTo(awaitLeader(source, T).log().epochs().epochStarts());
     assertThat(leader.electionLoss()).isNull();
     assertThat(both.status(T).problem()).isNull();
   }

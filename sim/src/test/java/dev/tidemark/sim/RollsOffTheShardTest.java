@@ -40,7 +40,7 @@ class RollsOffTheShardTest {
   }
 
   private void assertRolledInTheBackground(String topic) {
-    assertThat(cluster.leader(1, topic).log().segmentCount()).as(topic).isGreaterThan(2);
+    assertThat(cluster.leader(1, topic).log().files().segmentCount()).as(topic).isGreaterThan(2);
     assertThat(fileCallsOnShard).isZero();
   }
 
@@ -91,7 +91,7 @@ class RollsOffTheShardTest {
     EmptyTransactions.commit(cluster, "aged");
     cluster.await(() -> cluster.endOffset(1, "aged") == 2);
 
-    assertThat(cluster.leader(1, "aged").log().segmentCount()).isEqualTo(2);
+    assertThat(cluster.leader(1, "aged").log().files().segmentCount()).isEqualTo(2);
     assertThat(fileCallsOnShard).isZero();
   }
 }

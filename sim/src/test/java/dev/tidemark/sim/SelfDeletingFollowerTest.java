@@ -54,9 +54,10 @@ class SelfDeletingFollowerTest {
             () ->
                 assertThatCode(
                         () -> {
-                          log.roll();
-                          log.advanceLogStartOffset(log.logEndOffset(), log.logEndOffset());
-                          log.deleteSegmentsBelowStart(log.logEndOffset());
+                          log.rolls().roll();
+                          log.retention()
+                              .advanceLogStartOffset(log.logEndOffset(), log.logEndOffset());
+                          log.retention().deleteSegmentsBelowStart(log.logEndOffset());
                         })
                     .doesNotThrowAnyException());
     cluster.await(() -> log.sizeInBytes() == 0);

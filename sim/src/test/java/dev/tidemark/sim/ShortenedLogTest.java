@@ -63,7 +63,7 @@ class ShortenedLogTest {
 
     appendAndRestart();
 
-    assertThat(cluster.role(1, "t").log().epochForOffset(3)).isPositive();
+    assertThat(cluster.role(1, "t").log().epochs().epochForOffset(3)).isPositive();
   }
 
   private void failAnAppend() {

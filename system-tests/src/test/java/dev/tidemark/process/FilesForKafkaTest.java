@@ -115,7 +115,7 @@ class FilesForKafkaTest {
       append(log, inTransaction(OTHER_PRODUCER + 1));
       append(log, end(OTHER_PRODUCER + 1, ControlRecordType.COMMIT));
       append(log, inTransaction(OTHER_PRODUCER + 2));
-      log.roll();
+      log.rolls().roll();
     }
     String files;
     try (Stream<Path> all = Files.list(partition)) {

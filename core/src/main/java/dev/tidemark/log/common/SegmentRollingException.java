@@ -4,7 +4,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Nothing was appended, because the log is rolling a segment in the background. The caller should
- * try again {@linkplain PartitionLog#afterRoll after the roll}.
+ * try again {@linkplain dev.tidemark.log.LogRolls#afterRoll after the roll}.
  */
 public final class SegmentRollingException extends AppendRejectedException {
   private static final long serialVersionUID = 1L;

@@ -151,9 +151,9 @@ public final class FailedPartitions {
 
   private void logFailure(PartitionLog log) {
     LogId id = log.id();
-    if (Shortage.FILE_DESCRIPTORS.matches(log.failure()) || log.hasFailedUnexpectedly()) {
+    if (Shortage.FILE_DESCRIPTORS.matches(log.failure()) || log.status().hasFailedUnexpectedly()) {
       LOG.error("{} rejects writes until it is reopened: {}", id, log.failure());
-    } else if (log.isDamaged()) {
+    } else if (log.status().isDamaged()) {
       LOG.error(
           "{} rejects writes: {}. It will be recovered, or copied again from its leader",
           id,
@@ -303,7 +303,7 @@ public final class FailedPartitions {
     for (ReplicaSlot slot : List.copyOf(failed())) {
       if (slot.state().isHosted()) {
         // Stopping a replica finishes its roll, which would block the shard on a hung disk.
-        slot.replica().log().abandonRoll(shard::execute);
+        slot.replica().log().rolls().abandonRoll(shard::execute);
         open.add(takeOffline(slot, slot::transitionToFailing));
       }
       withdrawOffline(slot);
@@ -347,7 +347,7 @@ public final class FailedPartitions {
     PartitionReplica role = slot.state().isHosted() ? slot.replica().role() : null;
     return role == null
         || (role instanceof PartitionLeader leader
-            && leader.log().isOutOfSpace()
+            && leader.log().status().isOutOfSpace()
             && leader.highWatermark() > 0
             && leader.log().logStartOffset() == leader.highWatermark()
             && leader.storedEndOffset() < leader.log().logEndOffset());
@@ -385,7 +385,7 @@ public final class FailedPartitions {
     HostedReplica replica = slot.replica();
     PartitionLog log = replica.log();
     replica.stop();
-    if (log.hasDirectory()) {
+    if (log.files().hasDirectory()) {
       logDir.remember(LogDirCheckpoint.Entry.of(replica, null));
     }
     slot.setOfflineReason(log.failure() + "; it is being reopened");

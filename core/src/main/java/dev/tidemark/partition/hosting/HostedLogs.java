@@ -236,10 +236,10 @@ public final class HostedLogs implements MetadataListener {
   /** Starts serving an opened log. */
   HostedReplica serve(PartitionLog log, long knownHighWatermark) {
     withdrawals.forget(log.id());
-    log.onFailure(failureListener);
+    log.status().onFailure(failureListener);
     LogDirectory logDir = logDirs.containing(log);
     ReplicaContext context = requireNonNull(replicaContexts.get(logDir), log.dir().path());
-    log.useBackground(context.background());
+    log.files().useBackground(context.background());
     Journal journal = journals.get(logDir);
     if (journal != null) {
       journal.attach(log);

@@ -254,7 +254,7 @@ final class NewLogs {
       if (!port.isOpen() || partitions.replicaOf(log) == null) {
         continue;
       }
-      if (log.hasDirectory()) {
+      if (log.files().hasDirectory()) {
         partitions.markChanged(log.id());
       } else if (log.failure() == null) { // otherwise a write has failed it, and it is reopened
         port.wentOffline(log.id(), new IOException(errors.apply(log.id())));

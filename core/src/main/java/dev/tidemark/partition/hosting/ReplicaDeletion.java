@@ -140,7 +140,10 @@ final class ReplicaDeletion {
     }
     withdrawals.forget(slot.id());
     delete(
-        slot, holderOf(slot), log.isFlushing() || isCommitting, log.config().fileDeleteDelayMs());
+        slot,
+        holderOf(slot),
+        log.syncs().isFlushing() || isCommitting,
+        log.config().fileDeleteDelayMs());
   }
 
   /** Deletes a replica that has no open log, and whose directory no job uses any more. */

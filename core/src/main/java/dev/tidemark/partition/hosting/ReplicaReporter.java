@@ -129,6 +129,8 @@ public final class ReplicaReporter implements MetadataListener {
         replica.log().logStartOffset(),
         endOffset,
         replica.highWatermark(),
-        replica.log().epochStarts().stream().filter(one -> one.startOffset() < endOffset).toList());
+        replica.log().epochs().epochStarts().stream()
+            .filter(one -> one.startOffset() < endOffset)
+            .toList());
   }
 }

@@ -156,7 +156,7 @@ final class LogDirMove {
     PartitionLog source = replica.log();
     inBackground(
         () -> {
-          if (!source.hasDirectory()) {
+          if (!source.files().hasDirectory()) {
             source.dir().create(); // or it might be created after the partition has moved away
           }
           return FutureLog.create(
@@ -411,7 +411,7 @@ final class LogDirMove {
    */
   private void restoreTopicId(PartitionLog source) {
     try {
-      if (source.hasDirectory()) {
+      if (source.files().hasDirectory()) {
         PartitionFiles.restoreTopicId(id, source.dir());
       }
     } catch (IOException e) {

@@ -124,7 +124,7 @@ final class DelayedFetch {
 
     private long bytesTo(long end) {
       try {
-        return partition.log().bytesBetween(countedTo, end);
+        return partition.log().lookups().bytesBetween(countedTo, end);
       } catch (IOException e) {
         return missingBytes; // completes the fetch, whose read reports the error
       }

@@ -20,7 +20,7 @@ final class Divergence {
    */
   static boolean fill(PartitionFetch request, PartitionLog log, PartitionData data)
       throws LogOffsetOutOfRangeException {
-    EpochEnd end = log.endOffsetForEpoch(request.lastFetchedEpoch());
+    EpochEnd end = log.epochs().endOffsetForEpoch(request.lastFetchedEpoch());
     if (end.isUndefined() || request.fetchOffset() < log.logStartOffset()) {
       throw new LogOffsetOutOfRangeException(
           log.id(), request.fetchOffset(), log.logStartOffset(), log.logEndOffset());

@@ -158,7 +158,7 @@ final class FetchAttempt {
     } catch (LogOffsetOutOfRangeException e) {
       return errorResponse(index, Errors.OFFSET_OUT_OF_RANGE);
     } catch (IOException e) {
-      partition.log().failureLog().warn("Read at " + requested.fetchOffset(), e);
+      partition.log().status().failureLog().warn("Read at " + requested.fetchOffset(), e);
       return errorResponse(index, Errors.KAFKA_STORAGE_ERROR);
     }
   }

@@ -66,7 +66,7 @@ final class MarkerAppend {
       }
       appended = leader.append(marker.batch(nowMs), AppendOrigin.TRANSACTION_MARKER);
     } catch (SegmentRollingException e) {
-      leader.log().afterRoll(() -> runAfterRoll(partitions, marker, syncs, nowMs, done));
+      leader.log().rolls().afterRoll(() -> runAfterRoll(partitions, marker, syncs, nowMs, done));
       return;
     } catch (AppendRejectedException e) {
       done.accept(e.error());

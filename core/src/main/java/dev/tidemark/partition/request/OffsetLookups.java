@@ -73,7 +73,7 @@ final class OffsetLookups {
     EpochEnd end =
         isFromReplica
             ? partition.epochEndForFollower(requested.leaderEpoch())
-            : partition.log().endOffsetForEpoch(requested.leaderEpoch());
+            : partition.log().epochs().endOffsetForEpoch(requested.leaderEpoch());
     if (isFromReplica && partition.needsOnlyIsr() && partitions.mayServe()) {
       PrivateField.FOLLOWER_MAY_RESTART.putFlag(response);
     }
@@ -245,7 +245,11 @@ final class OffsetLookups {
     } catch (UnknownTimestampException e) {
       return failed(requested, Errors.UNSUPPORTED_VERSION);
     } catch (IOException e) {
-      partition.log().failureLog().warn("Offset lookup for timestamp " + requested.timestamp(), e);
+      partition
+          .log()
+          .status()
+          .failureLog()
+          .warn("Offset lookup for timestamp " + requested.timestamp(), e);
       return failed(requested, Errors.KAFKA_STORAGE_ERROR);
     }
   }
@@ -290,16 +294,16 @@ final class OffsetLookups {
     } else if (timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP
         || timestamp == ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP) {
       long start = log.logStartOffset();
-      return new TimestampedOffset(NO_TIMESTAMP, start, log.epochForOffset(start));
+      return new TimestampedOffset(NO_TIMESTAMP, start, log.epochs().epochForOffset(start));
     } else if (timestamp == ListOffsetsRequest.MAX_TIMESTAMP) {
-      return orNone(log.maxTimestamp(limit));
+      return orNone(log.lookups().maxTimestamp(limit));
     } else if (timestamp == ListOffsetsRequest.LATEST_TIERED_TIMESTAMP
         || timestamp == ListOffsetsRequest.EARLIEST_PENDING_UPLOAD_TIMESTAMP) {
       return orNone(null);
     } else if (timestamp < 0) {
       throw new UnknownTimestampException();
     }
-    return orNone(log.offsetForTimestamp(timestamp, limit));
+    return orNone(log.lookups().offsetForTimestamp(timestamp, limit));
   }
 
   private static TimestampedOffset orNone(@Nullable TimestampedOffset found) {

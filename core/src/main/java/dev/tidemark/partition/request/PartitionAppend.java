@@ -282,7 +282,7 @@ final class PartitionAppend implements WaitingAcknowledgement {
           sequences.ifUnacknowledged(topic, batch.partition(), batch.records(), recordsAt);
       awaitAck(leader, appended.lastOffset() + 1);
     } catch (SegmentRollingException e) {
-      leader.log().afterRoll(() -> resume(() -> appendIfLeader(leader, valid)));
+      leader.log().rolls().afterRoll(() -> resume(() -> appendIfLeader(leader, valid)));
       isWaiting = true;
     } catch (AppendRejectedException rejection) {
       onRejected(leader, rejection);

@@ -73,7 +73,7 @@ final class PendingRead implements ReadWait.Attempt {
       wait.watch(gate);
       return awaitsRecords ? null : redirectOrWait(wait, wait.isRedirectDue());
     } catch (IOException e) {
-      replica.log().failureLog().warn("Read at " + read.offset(), e);
+      replica.log().status().failureLog().warn("Read at " + read.offset(), e);
       return new Rejected(
           Errors.KAFKA_STORAGE_ERROR,
           "The log of %s cannot be read on this broker. Retry, or try another broker."

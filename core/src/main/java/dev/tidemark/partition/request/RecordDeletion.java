@@ -88,7 +88,7 @@ final class RecordDeletion {
     } catch (LogOffsetOutOfRangeException e) {
       return result.setErrorCode(Errors.OFFSET_OUT_OF_RANGE.code());
     } catch (IOException e) {
-      partition.log().failureLog().warn("DeleteRecords", e);
+      partition.log().status().failureLog().warn("DeleteRecords", e);
       return result.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code());
     }
   }

@@ -28,7 +28,7 @@ final class ReplicaDescriptions {
           PartitionLog log = replica.log();
           if (wanted.test(log.id())) {
             long lag = Math.max(0, replica.highWatermark() - log.logEndOffset());
-            sizes.add(new ReplicaSize(log.id(), log.sizeInBytes(), log.closedBytes(), lag));
+            sizes.add(new ReplicaSize(log.id(), log.sizeInBytes(), log.files().closedBytes(), lag));
           }
         });
     return sizes;

@@ -178,7 +178,11 @@ final class Comparison {
    */
   private long sourceHorizon() {
     return leader.link().isPromoted()
-        ? leader.log().endOffsetForEpoch(leader.link().firstEpoch() - 1).endOffsetExclusive()
+        ? leader
+            .log()
+            .epochs()
+            .endOffsetForEpoch(leader.link().firstEpoch() - 1)
+            .endOffsetExclusive()
         : leader.sourceHorizon();
   }
 

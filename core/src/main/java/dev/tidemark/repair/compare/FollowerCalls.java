@@ -89,7 +89,7 @@ public final class FollowerCalls {
     } catch (IOException e) {
       LOG.error("[Partition {}] Cannot truncate to {}: {}", id, offset, e.getMessage());
     } catch (RuntimeException e) { // the request's handler would hide a truncation that never ends
-      throw follower.log().failUnexpectedly("truncation", e);
+      throw follower.log().status().failUnexpectedly("truncation", e);
     }
   }
 }

@@ -48,7 +48,7 @@ enum HigherStart {
       }
       return isFromALeader(leader, followerId, startOffset)
               || isExpiredBelow(log, startOffset, clock.wallMs() + MARGIN_MS)
-              || log.offsetForTimestamp(0, startOffset) == null
+              || log.lookups().offsetForTimestamp(0, startOffset) == null
           ? NONE
           : INCOMPLETE;
     } catch (IOException e) {
@@ -75,11 +75,13 @@ enum HigherStart {
       throws IOException {
     LogConfig config = log.config();
     if (config.retentionBytes() >= 0
-        && log.bytesBetween(offset, log.logEndOffset()) >= config.retentionBytes()) {
+        && log.lookups().bytesBetween(offset, log.logEndOffset()) >= config.retentionBytes()) {
       return true;
     }
     return config.retentionMs() >= 0
-        && log.offsetForTimestamp(0, offset) != null // or else the records have no timestamps
-        && log.offsetForTimestamp(Math.max(0, nowMs - config.retentionMs()), offset) == null;
+        && log.lookups().offsetForTimestamp(0, offset)
+            != null // or else the records have no timestamps
+        && log.lookups().offsetForTimestamp(Math.max(0, nowMs - config.retentionMs()), offset)
+            == null;
   }
 }

@@ -83,7 +83,7 @@ final class LocalDigests {
 
   /** False if the replica has stopped or failed. */
   static boolean isValid(PartitionReplica replica) {
-    return !replica.isStopped() && replica.log().isScannable();
+    return !replica.isStopped() && replica.log().status().isScannable();
   }
 
   private void finish(Key key, RangeDigest digest) {

@@ -80,7 +80,7 @@ final class LocalChecks {
   }
 
   private @Nullable Background backgroundOf(PartitionLog log) {
-    if (!logs.isOpen() || !log.isScannable()) {
+    if (!logs.isOpen() || !log.status().isScannable()) {
       return null;
     }
     return logs.onlineLogDirs().stream()

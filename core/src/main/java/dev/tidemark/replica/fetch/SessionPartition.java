@@ -257,7 +257,7 @@ final class SessionPartition implements LeaderObserver {
     long start = from.log().logStartOffset();
     if (request.fetchOffset() == start
         && request.lastFetchedEpoch() >= 0
-        && from.log().epochForOffset(start - 1) >= 0) {
+        && from.log().epochs().epochForOffset(start - 1) >= 0) {
       PrivateField.EPOCH_VERIFIED.putFlag(data);
     }
     if (from.isDraining()) {

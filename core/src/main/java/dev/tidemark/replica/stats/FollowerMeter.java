@@ -48,7 +48,9 @@ public final class FollowerMeter {
     if (offset != lookupOffset || unwrittenBytes != lookupUnwrittenBytes) {
       try {
         bytesBelowOffset =
-            size - log.bytesBetween(Math.max(offset, log.logStartOffset()), log.logEndOffset());
+            size
+                - log.lookups()
+                    .bytesBetween(Math.max(offset, log.logStartOffset()), log.logEndOffset());
       } catch (IOException e) {
         return size; // an upper bound; the follower's next fetch reports the failure
       }

@@ -127,10 +127,10 @@ class AlteredTopicTest {
   @Test
   void segmentSizeAndTimestampTypeChangesTakeEffect() {
     client().produce(TOPIC, 3);
-    assertThat(broker.leader(TOPIC).log().segmentCount()).isEqualTo(1);
+    assertThat(broker.leader(TOPIC).log().files().segmentCount()).isEqualTo(1);
     alter("internal.segment.bytes", "300");
     client().produce(TOPIC, 3);
-    assertThat(broker.leader(TOPIC).log().segmentCount()).isGreaterThan(1);
+    assertThat(broker.leader(TOPIC).log().files().segmentCount()).isGreaterThan(1);
     assertThat(SimClient.acknowledged(client().send(TOPIC, old())).logAppendTimeMs()).isEqualTo(-1);
     alter("message.timestamp.type", "LogAppendTime");
     assertThat(SimClient.acknowledged(client().send(TOPIC, old())).logAppendTimeMs())

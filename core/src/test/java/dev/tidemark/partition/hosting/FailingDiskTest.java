@@ -166,7 +166,7 @@ class FailingDiskTest {
     broker = broker.killedAndStarted();
     client().produce(TOPIC, 2);
     broker.advanceMs(1);
-    long synced = broker.leader(TOPIC).log().syncedEndOffset();
+    long synced = broker.leader(TOPIC).log().syncs().syncedEndOffset();
     broker = broker.afterPowerLoss(3);
 
     assertThat(client().latest(TOPIC)).isGreaterThanOrEqualTo(synced).isGreaterThan(4);

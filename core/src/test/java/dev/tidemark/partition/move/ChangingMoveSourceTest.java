@@ -93,7 +93,7 @@ class ChangingMoveSourceTest {
       if (!moveFor(events)) {
         break;
       }
-      log().truncateTo(RECORDS - 5);
+      log().truncation().truncateTo(RECORDS - 5);
       append("new", regrown);
       List<ByteBuffer> expected = batches();
 
@@ -124,17 +124,19 @@ class ChangingMoveSourceTest {
   void epochsBelowTheLogStartAreStillKnown() throws Exception {
     startBroker();
     append("a", 2);
-    EpochStart first = log().epochStarts().get(0);
+    EpochStart first = log().epochs().epochStarts().get(0);
     broker = broker.killedAndStarted();
     client = new SimClient(broker, clock);
     assertThat(client.produce(TOPIC, 3)).isEqualTo(Errors.NONE);
     client.deleteRecordsBelow(TOPIC, 4);
-    assertThat(log().trueEndOffsetForEpoch(first.epoch()).endOffsetExclusive()).isEqualTo(2);
+    assertThat(log().epochs().trueEndOffsetForEpoch(first.epoch()).endOffsetExclusive())
+        .isEqualTo(2);
 
     assertThat(client.move(TOPIC, "/b")).isEqualTo(Errors.NONE);
     finishMove();
 
-    assertThat(log().trueEndOffsetForEpoch(first.epoch()).endOffsetExclusive()).isEqualTo(2);
+    assertThat(log().epochs().trueEndOffsetForEpoch(first.epoch()).endOffsetExclusive())
+        .isEqualTo(2);
   }
 
   /** The CRC does not cover the leader epoch, and the scrubber would repair only the source. */

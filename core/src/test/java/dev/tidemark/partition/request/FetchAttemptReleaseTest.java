@@ -57,8 +57,8 @@ class FetchAttemptReleaseTest {
     leader.append(Batches.transactional(7, 0, 0, clock.wallMs(), "a"), AppendOrigin.COORDINATOR);
     leader.append(Batches.marker(7, 0, false, 0, clock.wallMs()), AppendOrigin.COORDINATOR);
     partitions.host(replica);
-    log.releaseIdleFiles();
-    log.releaseIdleFiles();
+    log.files().releaseIdleFiles();
+    log.files().releaseIdleFiles();
   }
 
   private FetchAttempt attempt() {

@@ -142,7 +142,7 @@ class FetchAttemptTest {
     // KAFKA-12996
     append(leader, 100);
     append(leader, 100);
-    leader.log().advanceLogStartOffset(1, 2);
+    leader.log().retention().advanceLogStartOffset(1, 2);
     assertThat(fetch(500, wanted(0, 0, 500, -1, 2)).errorCode())
         .isEqualTo(Errors.OFFSET_OUT_OF_RANGE.code());
   }
@@ -158,7 +158,7 @@ class FetchAttemptTest {
     append(other, 100);
     PartitionData above = fetch(500, wanted(1, 3, 500, -1, 2));
     assertThat(FetchResponse.isDivergingEpoch(above)).isTrue();
-    other.log().advanceLogStartOffset(1, 4);
+    other.log().retention().advanceLogStartOffset(1, 4);
     PartitionData below = fetch(500, wanted(1, 0, 500, -1, 2));
     assertThat(FetchResponse.isDivergingEpoch(below)).isFalse();
     assertThat(below.errorCode()).isEqualTo(Errors.OFFSET_OUT_OF_RANGE.code());

@@ -31,7 +31,7 @@ class WriteDuringRollTest {
   void appendAfterARoll() throws IOException {
     leader = local.open(0, 0);
     leader.updateConfig(LogConfig.defaults().withSegmentBytes(1024));
-    leader.log().useBackground(shard);
+    leader.log().files().useBackground(shard);
     access =
         new RecordAccess(
             1,
@@ -40,7 +40,7 @@ class WriteDuringRollTest {
             new ShardCalls<>(List.of(shard), 0, index -> access));
     write();
     write();
-    assertThat(leader.log().isRolling()).isTrue();
+    assertThat(leader.log().rolls().isRolling()).isTrue();
     results.clear();
     while (leader.log().logEndOffset() < 2) {
       assertThat(shard.runNext()).isTrue();

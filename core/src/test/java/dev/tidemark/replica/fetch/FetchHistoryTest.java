@@ -151,6 +151,7 @@ class FetchHistoryTest {
       long highWatermark = leader.highWatermark();
       leader
           .log()
+          .retention()
           .advanceLogStartOffset(
               start + random.nextInt((int) (highWatermark - start + 1)), highWatermark);
     }

@@ -179,7 +179,7 @@ class ReplicaFetcherTest {
     for (int i = 0; i < 4; i++) {
       produce(0, "v" + i);
     }
-    brokers.leaders.get(0).log().truncateFullyAndStartAt(4);
+    brokers.leaders.get(0).log().truncation().truncateFullyAndStartAt(4);
     produce(0, "after");
     leader.respondToFetch();
     assertThat(leader.questions).hasSize(1);
@@ -197,7 +197,7 @@ class ReplicaFetcherTest {
   void whileAFollowerListsOffsetsOrTruncatesNoFetchWaitsAtTheLeader() throws Exception {
     start(2);
     respondToAll(2);
-    brokers.leaders.get(0).log().truncateFullyAndStartAt(4);
+    brokers.leaders.get(0).log().truncation().truncateFullyAndStartAt(4);
     leader.respondToFetch();
     assertThat(leader.questions).hasSize(1);
     assertThat(leader.fetches).as("while ListOffsets is in flight").isEmpty();
@@ -220,7 +220,7 @@ class ReplicaFetcherTest {
   @Test
   void aListOffsetsRequestWithoutAResponseIsRetried() throws Exception {
     start(1);
-    brokers.leaders.get(0).log().truncateFullyAndStartAt(4);
+    brokers.leaders.get(0).log().truncation().truncateFullyAndStartAt(4);
     leader.respondToFetch();
     assertThat(leader.questions).hasSize(1);
     timers.advanceMs(CONFIG.timeoutMs());
@@ -267,7 +267,7 @@ class ReplicaFetcherTest {
   void aFollowerAppendsItsRecordsAndReportsThemAsSoonAsItsLogHasRolled() throws Exception {
     brokers.followerSettings = LogConfig.defaults().withSegmentBytes(1024);
     start(2);
-    followers.get(0).log().useBackground(brokers.background);
+    followers.get(0).log().files().useBackground(brokers.background);
     produce(0, "a".repeat(300));
     respondToAll(3);
     produce(0, "b".repeat(300));
@@ -278,7 +278,7 @@ class ReplicaFetcherTest {
     brokers.background.runNext();
     assertThat(end(0)).isEqualTo(2);
     assertThat(leader.named()).containsExactly(0);
-    assertThat(followers.get(0).log().segmentCount()).isEqualTo(2);
+    assertThat(followers.get(0).log().files().segmentCount()).isEqualTo(2);
   }
 
   @Test

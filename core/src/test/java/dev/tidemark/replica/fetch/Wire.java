@@ -82,6 +82,7 @@ final class Wire implements LeaderConnection {
         2 * LATENCY_MS,
         () ->
             reply.accept(
-                new PolledLeader(log.logStartOffset(), log.trueEndOffsetForEpoch(epoch), false)));
+                new PolledLeader(
+                    log.logStartOffset(), log.epochs().trueEndOffsetForEpoch(epoch), false)));
   }
 }

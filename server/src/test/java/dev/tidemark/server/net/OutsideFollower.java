@@ -170,7 +170,7 @@ public final class OutsideFollower implements AutoCloseable {
               () -> {
                 replication.stop();
                 replica.stop();
-                log.flushAndWait();
+                log.syncs().flushAndWait();
                 log.close(true);
                 return true;
               });

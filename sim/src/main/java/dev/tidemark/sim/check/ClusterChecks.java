@@ -298,7 +298,8 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
     PartitionReplica replica = insight.replica(difference.topic(), difference.partition());
     boolean isOwnRecord =
         replica != null
-            && replica.log().epochForOffset(difference.offset()) >= replica.link().firstEpoch();
+            && replica.log().epochs().epochForOffset(difference.offset())
+                >= replica.link().firstEpoch();
     return promoted.contains(difference.topic())
         && !isOwnRecord
         && mirrorsOf(difference.topic())

@@ -185,7 +185,7 @@ final class CommittedLog {
     long offset = one.lastOffset;
     return offset < log.logStartOffset()
         || (offset < log.logEndOffset()
-            && log.epochForOffset(offset) == one.batch.partitionLeaderEpoch());
+            && log.epochs().epochForOffset(offset) == one.batch.partitionLeaderEpoch());
   }
 
   boolean hasLostRecords() {

@@ -129,7 +129,7 @@ final class PartitionModel {
       return "ends at %d, but %s has committed up to %d"
           .formatted(log.logEndOffset(), describeCommitter(), endOffset);
     }
-    int epoch = log.epochForOffset(endOffset - 1);
+    int epoch = log.epochs().epochForOffset(endOffset - 1);
     int lastEpoch = committed.epochAt(endOffset - 1);
     return epoch == lastEpoch
         ? null

@@ -76,7 +76,7 @@ final class RecoveredLogs {
   void onEnd(ClusterNode node, ReplicaTracker replica, boolean losesPower) {
     PartitionLog log = replica.log;
     // Reading through the log would run its pending renames, which the crash should interrupt.
-    boolean isRenaming = log.hasPendingRenames() && log.failure() == null;
+    boolean isRenaming = log.files().hasPendingRenames() && log.failure() == null;
     Directory dir = isRenaming ? node.directoryOf(log.id().dirName()) : log.dir();
     remember(node.id(), replica, dir, losesPower, false);
   }
@@ -100,10 +100,10 @@ final class RecoveredLogs {
           new LogBeforeCrash(
               batches,
               log.logStartOffset(),
-              isBeingEmptied ? 0 : log.durableEndOffset(),
+              isBeingEmptied ? 0 : log.syncs().durableEndOffset(),
               replica.safeEndOffset(),
               mayUndo ? replica.endBeforeTruncation : -1,
-              Math.max(replica.leaderEpoch(), log.latestEpoch()),
+              Math.max(replica.leaderEpoch(), log.epochs().latestEpoch()),
               UNREADABLE.matcher(String.valueOf(log.failure())).matches(),
               losesPower));
     }
@@ -114,7 +114,7 @@ final class RecoveredLogs {
    * only once it is synced, and the follower does not fetch until then.
    */
   private static boolean mayUndoTruncation(ReplicaTracker replica, boolean losesPower) {
-    return replica.log.hasFailedInTruncation()
+    return replica.log.status().hasFailedInTruncation()
         || (losesPower
             && replica.replica.role() instanceof PartitionFollower follower
             && follower.isTruncating());

@@ -137,7 +137,7 @@ final class ReplicaContents {
                 sequence.add(
                     Invariant.TORN_TRANSACTION, "has %s without its marker".formatted(span)));
     // Until the renames have run, the files are those from before a compaction, unlike the index.
-    if (!firstOffsets.isEmpty() && !log.hasPendingRenames()) {
+    if (!firstOffsets.isEmpty() && !log.files().hasPendingRenames()) {
       checkAbortedIndex(sequence, firstOffsets, highWatermark);
     }
   }
@@ -173,11 +173,11 @@ final class ReplicaContents {
     int previousEpoch = start == 0 ? -1 : model.epochAt(start - 1);
     for (CommittedBatch one : model.between(start, highWatermark)) {
       int epoch = one.batch.partitionLeaderEpoch();
-      if (epoch != previousEpoch && log.epochForOffset(one.baseOffset) != epoch) {
+      if (epoch != previousEpoch && log.epochs().epochForOffset(one.baseOffset) != epoch) {
         sequence.add(
             Invariant.EPOCH_STARTS,
             "has the epochs %s, but epoch %d starts at %d"
-                .formatted(log.epochStarts(), epoch, one.baseOffset));
+                .formatted(log.epochs().epochStarts(), epoch, one.baseOffset));
       }
       previousEpoch = epoch;
     }

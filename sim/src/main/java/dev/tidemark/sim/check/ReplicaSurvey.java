@@ -64,7 +64,8 @@ public final class ReplicaSurvey {
     return LongStream.range(
             Math.max(one.logStartOffset(), other.logStartOffset()),
             Math.min(one.logEndOffset(), other.logEndOffset()))
-        .filter(offset -> one.epochForOffset(offset) != other.epochForOffset(offset))
+        .filter(
+            offset -> one.epochs().epochForOffset(offset) != other.epochs().epochForOffset(offset))
         .findFirst()
         .orElse(-1);
   }
@@ -95,8 +96,8 @@ public final class ReplicaSurvey {
             && one.log.logStartOffset() < other.log.logEndOffset()
         : one.replica.highWatermark() > offset
             && other.replica.highWatermark() <= offset
-            && one.log.epochForOffset(one.log.logEndOffset() - 1)
-                > other.log.epochForOffset(other.log.logEndOffset() - 1);
+            && one.log.epochs().epochForOffset(one.log.logEndOffset() - 1)
+                > other.log.epochs().epochForOffset(other.log.logEndOffset() - 1);
   }
 
   /** The highest log start offset among the replicas of a partition. */

@@ -100,11 +100,13 @@ final class ReplicaTracker {
         contents.checkStableOffset(checkedHighWatermark, model.mirror != null);
       }
     }
-    if (model.mirror != null && currentLeader != null && log.latestEpoch() >= leaderEpoch) {
+    if (model.mirror != null
+        && currentLeader != null
+        && log.epochs().latestEpoch() >= leaderEpoch) {
       checks.violation(
           Invariant.EPOCH_ABOVE,
           "%s on node %d leads in epoch %d with records of epoch %d"
-              .formatted(log.id(), nodeId, leaderEpoch, log.latestEpoch()));
+              .formatted(log.id(), nodeId, leaderEpoch, log.epochs().latestEpoch()));
     }
     contents.checkLogStart();
     if (end != endOffset) {
@@ -126,8 +128,8 @@ final class ReplicaTracker {
         && !isRefilled) {
       requireListed(checks, nodeId, Math.max(end, startOffset)); // deleted records are not lost
     }
-    if (end != endOffset && log.latestEpoch() != latestEpoch) {
-      latestEpoch = log.latestEpoch();
+    if (end != endOffset && log.epochs().latestEpoch() != latestEpoch) {
+      latestEpoch = log.epochs().latestEpoch();
       markerOffsets = findEpochMarkers();
     }
     endOffset = end;
@@ -151,7 +153,7 @@ final class ReplicaTracker {
   private List<Long> findEpochMarkers() {
     List<Long> offsets = new ArrayList<>();
     SegmentReader reader = contents.reader();
-    for (EpochStart epoch : log.epochStarts()) {
+    for (EpochStart epoch : log.epochs().epochStarts()) {
       reader.read(
           epoch.startOffset(),
           epoch.startOffset() + 1,

@@ -155,7 +155,7 @@ final class FileDamage {
   private boolean mayBeDamaged(HostedReplica replica) {
     LogId id = replica.log().id();
     return !id.topic().equals(ClusterChecks.UNSAFE_TOPIC)
-        && replica.log().segmentCount() > (target == Target.OLD_SEGMENT ? 1 : 0)
+        && replica.log().files().segmentCount() > (target == Target.OLD_SEGMENT ? 1 : 0)
         && replica.log().sizeInBytes() > 0
         && (target != Target.TXN_INDEX || !txnIndexesOf(replica).isEmpty())
         && hasPeerInIsr(id);

@@ -167,7 +167,9 @@ final class SegmentRot {
   private void watchForCopy() {
     PartitionReplica replica = replica();
     PartitionLog log = replica == null ? null : replica.log();
-    if (lastLog != null && log != lastLog && (lastLog.isDamaged() || recoversDamage(lastLog))) {
+    if (lastLog != null
+        && log != lastLog
+        && (lastLog.status().isDamaged() || recoversDamage(lastLog))) {
       node.notifyDamage(id.dirName());
     }
     if (isOver && log != lastLog) {

@@ -126,8 +126,8 @@ public final class LinkedSite {
     return own.highWatermark() == endOffset
         && own.log().logEndOffset() == endOffset
         && (Math.max(own.log().logStartOffset(), original.log().logStartOffset()) == endOffset
-            || own.log().epochForOffset(endOffset - 1)
-                == original.log().epochForOffset(endOffset - 1));
+            || own.log().epochs().epochForOffset(endOffset - 1)
+                == original.log().epochs().epochForOffset(endOffset - 1));
   }
 
   /**

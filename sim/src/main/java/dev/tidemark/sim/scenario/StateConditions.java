@@ -71,7 +71,7 @@ final class StateConditions {
                   Finding.of(
                       String.join(" ", args.all(MARKS)),
                       text(
-                          replica(context, args).log().epochStarts().stream()
+                          replica(context, args).log().epochs().epochStarts().stream()
                               .map(start -> start.epoch() + "@" + start.startOffset())
                               .toList()))),
           new Condition(

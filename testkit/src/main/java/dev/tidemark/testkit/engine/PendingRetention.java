@@ -14,9 +14,10 @@ final class PendingRetention {
 
   /** Opens once the rolls in progress are done, and retention has run again after each. */
   static CountDownLatch rolls(NodeInsight insight) {
-    List<PartitionLog> rolling = logs(insight).stream().filter(PartitionLog::isRolling).toList();
+    List<PartitionLog> rolling =
+        logs(insight).stream().filter(each -> each.rolls().isRolling()).toList();
     CountDownLatch done = new CountDownLatch(rolling.size());
-    rolling.forEach(log -> log.afterRoll(done::countDown));
+    rolling.forEach(log -> log.rolls().afterRoll(done::countDown));
     return done;
   }
 
@@ -24,7 +25,7 @@ final class PendingRetention {
   static int finishRenames(NodeInsight insight) {
     List<PartitionLog> pending =
         logs(insight).stream()
-            .filter(log -> log.failure() == null && log.hasPendingRenames())
+            .filter(log -> log.failure() == null && log.files().hasPendingRenames())
             .toList();
     try {
       for (PartitionLog log : pending) {

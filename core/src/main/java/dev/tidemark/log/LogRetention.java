@@ -1,0 +1,71 @@
+package dev.tidemark.log;
+
+import dev.tidemark.log.common.LogOffsetOutOfRangeException;
+import java.io.IOException;
+
+/** Removes records from the start of a log. */
+public final class LogRetention {
+  private final PartitionLog log;
+  private final LogState state;
+  private final LogStatus status;
+
+  LogRetention(PartitionLog log) {
+    this.log = log;
+    this.state = log.state();
+    this.status = log.status();
+  }
+
+  /**
+   * Deletes the segments that are past retention or below the log start offset, and returns their
+   * number. The files are only renamed: see {@link LogFiles#takeFilesToDelete}. If the log
+   * {@linkplain LogRolls#isRolling is rolling} afterwards, more may be due after the roll.
+   */
+  public int deleteOldSegments(long highWatermark) throws IOException {
+    return deleteSegments(highWatermark, true);
+  }
+
+  /** Like {@link #deleteOldSegments}, but never raises the log start offset. */
+  public int deleteSegmentsBelowStart(long endOffset) throws IOException {
+    return deleteSegments(endOffset, false);
+  }
+
+  /** Whether the oldest segment is past retention, and only its uncommitted records keep it. */
+  public boolean retentionAwaitsCommit(long highWatermark) throws IOException {
+    log.activity().touch();
+    return status.allows(new Retention(state)) && new Retention(state).awaitsCommit(highWatermark);
+  }
+
+  /**
+   * Raises the log start offset, as DeleteRecords does. Ignores an offset that is not higher.
+   *
+   * @throws LogOffsetOutOfRangeException if {@code newStart} is above the high watermark
+   */
+  public void advanceLogStartOffset(long newStart, long highWatermark)
+      throws LogOffsetOutOfRangeException, IOException {
+    log.activity().touch();
+    try {
+      new Retention(state).advanceStart(newStart, highWatermark);
+    } catch (IOException e) {
+      throw status.failed("advancing the log start offset", e);
+    } catch (RuntimeException e) {
+      throw status.failUnexpectedly("advancing the log start offset", e);
+    }
+  }
+
+  private int deleteSegments(long highWatermark, boolean byPolicy) throws IOException {
+    if (!status.allows(new Retention(state))
+        || state.flushes.isTruncationPending()
+        || log.rolls().isRolling()) {
+      return 0;
+    }
+    try {
+      return new Retention(state).deleteOld(highWatermark, byPolicy, status.failure() != null);
+    } catch (IOException e) {
+      throw status.failed("retention", e);
+    } catch (RuntimeException e) {
+      throw status.failUnexpectedly("retention", e);
+    } finally {
+      log.activity().trackOpenFiles();
+    }
+  }
+}
