@@ -9,6 +9,7 @@ import dev.tidemark.bench.rig.Usage;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -35,7 +36,8 @@ final class CompactedJoin extends Workload {
         null,
         """
         Three nodes, Tidemark's with 256 MiB of heap. Two hold a compacted partition of about six
-        segments, from which tombstones have been removed. The third is added with a throttle, under
+        segments, from which tombstones have been removed. Its cleaner configs are then reset to their
+        defaults. The third is added with a throttle, under
         1,000 writes per second, and all nodes restart in turn once it has copied a third. Then a
         Tidemark follower restarts without its checkpoint, so that its whole log is compared.
         """);
@@ -58,6 +60,10 @@ final class CompactedJoin extends Workload {
     private final int keys;
     private final Topic topic;
     private final TopicPartition partition;
+
+    /** These give the log in a minute the history that takes days by default. */
+    private final Map<String, String> fillConfigs;
+
     private long copiedBytes;
     private long lastSize;
 
@@ -65,25 +71,19 @@ final class CompactedJoin extends Workload {
       this.trial = trial;
       this.cluster = cluster;
       this.keys = keys;
-      this.topic =
-          cluster
-              .topics()
-              .createEmpty(
-                  1,
-                  1,
-                  Map.of(
-                      "cleanup.policy",
-                      "compact",
-                      "segment.bytes",
-                      "" + Math.max(1 << 20, 5 * keys),
-                      "delete.retention.ms",
-                      "0",
-                      "min.cleanable.dirty.ratio",
-                      "0.1",
-                      "min.insync.replicas",
-                      "1",
-                      "follower.replication.throttled.replicas",
-                      "0:" + JOINING));
+      this.fillConfigs =
+          Map.of(
+              "segment.bytes",
+              "" + Math.max(1 << 20, 5 * keys),
+              "delete.retention.ms",
+              "0",
+              "min.cleanable.dirty.ratio",
+              "0.1");
+      Map<String, String> configs = new HashMap<>(fillConfigs);
+      configs.put("cleanup.policy", "compact");
+      configs.put("min.insync.replicas", "1"); // Kafka's default; one of two replicas restarts
+      configs.put("follower.replication.throttled.replicas", "0:" + JOINING);
+      this.topic = cluster.topics().createEmpty(1, 1, configs);
       this.partition = new TopicPartition(topic.name(), 0);
     }
 
@@ -92,6 +92,7 @@ final class CompactedJoin extends Workload {
       cluster.topics().awaitIsr(topic.partitions(), 1, 2);
       fillAndCompact(0, keys * 3 / 4);
       fillAndCompact(keys * 3 / 4, keys);
+      restoreDefaults();
       Future<?> measurement =
           Tasks.start(
               () -> {
@@ -114,6 +115,20 @@ final class CompactedJoin extends Workload {
         }
       }
       measurement.get();
+    }
+
+    private void restoreDefaults() throws Exception {
+      List<AlterConfigOp> deletions =
+          fillConfigs.keySet().stream()
+              .map(
+                  key -> new AlterConfigOp(new ConfigEntry(key, null), AlterConfigOp.OpType.DELETE))
+              .toList();
+      cluster
+          .admin()
+          .incrementalAlterConfigs(
+              Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()), deletions))
+          .all()
+          .get();
     }
 
     private static byte[] key(int index) {
