@@ -3,6 +3,7 @@ package dev.tidemark.freshness;
 import dev.tidemark.log.common.LogId;
 import dev.tidemark.replica.LeaderProofs;
 import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.shard.Failures;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
@@ -53,12 +54,11 @@ sealed class LeaderGate extends ReadGate permits MirrorGate {
     }
     Moment requested = gates.now();
     points(true).onRequested(requested);
-    try {
-      gates.leadership.startRound(this, confirmed -> onRoundEnded(true, requested, confirmed));
-    } catch (RuntimeException e) {
-      points(true).onRequestFailed(); // or later reads would wait for this round
-      throw e;
-    }
+    Failures.runOrUndo(
+        () ->
+            gates.leadership.startRound(
+                this, confirmed -> onRoundEnded(true, requested, confirmed)),
+        () -> points(true).onRequestFailed()); // or later reads would wait for this round
   }
 
   private void requestFromReplicas() {

@@ -1,6 +1,7 @@
 package dev.tidemark.freshness;
 
 import dev.tidemark.env.Timers;
+import dev.tidemark.shard.Failures;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -83,11 +84,9 @@ public final class ReadWait {
         isRedirectDue() ? timeoutMs : Math.min(timeoutMs, gates.config().followerWaitMs());
     long delayMs =
         Math.min(untilMs - waitedMs, Math.min(MAX_BACKOFF_MS, MIN_BACKOFF_MS + waitedMs));
-    try {
-      timer = gates.shard.timers().schedule(delayMs, () -> onBackoffEnded(delayMs));
-    } catch (RuntimeException e) {
-      fail(e);
-    }
+    Failures.contain(
+        () -> timer = gates.shard.timers().schedule(delayMs, () -> onBackoffEnded(delayMs)),
+        this::fail);
   }
 
   private void onBackoffEnded(long delayMs) {
@@ -108,13 +107,13 @@ public final class ReadWait {
   }
 
   private void run() {
-    try {
-      if (!done && attempt.tryComplete(this)) {
-        cancel();
-      }
-    } catch (RuntimeException e) {
-      fail(e);
-    }
+    Failures.contain(
+        () -> {
+          if (!done && attempt.tryComplete(this)) {
+            cancel();
+          }
+        },
+        this::fail);
   }
 
   private void fail(RuntimeException cause) {

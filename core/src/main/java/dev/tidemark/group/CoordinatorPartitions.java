@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.env.Shard;
 import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.shard.Failures;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -204,28 +205,32 @@ final class CoordinatorPartitions {
    * as either has finished.
    */
   private void load(int partition, OffsetsLeadership leadership) {
-    try {
-      events.divert(
-          () -> {
-            coordinator().onElection(partition, leadership.leaderEpoch());
-            return leadership;
-          },
-          load ->
-              events.afterQueued(
-                  load.key(),
-                  () -> {
-                    if (leadership.equals(elected.get(partition))) {
-                      ShardEvents.run(load);
-                      // Kafka's runtime only logs an election's exception.
-                      if (!leadership.hasLoadStarted()) {
-                        retryLater(partition, leadership);
-                      }
+    Failures.contain(
+        () -> queueLoad(partition, leadership),
+        e -> {
+          LOG.error("The load of {}-{} did not start; will retry", topic, partition, e);
+          retryLater(partition, leadership);
+        });
+  }
+
+  private void queueLoad(int partition, OffsetsLeadership leadership) {
+    events.divert(
+        () -> {
+          coordinator().onElection(partition, leadership.leaderEpoch());
+          return leadership;
+        },
+        load ->
+            events.afterQueued(
+                load.key(),
+                () -> {
+                  if (leadership.equals(elected.get(partition))) {
+                    ShardEvents.run(load);
+                    // Kafka's runtime only logs an election's exception.
+                    if (!leadership.hasLoadStarted()) {
+                      retryLater(partition, leadership);
                     }
-                  }));
-    } catch (RuntimeException e) {
-      LOG.error("The load of {}-{} did not start; will retry", topic, partition, e);
-      retryLater(partition, leadership);
-    }
+                  }
+                }));
   }
 
   private void retryLater(int partition, OffsetsLeadership failed) {

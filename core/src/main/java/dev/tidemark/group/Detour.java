@@ -1,6 +1,7 @@
 package dev.tidemark.group;
 
 import dev.tidemark.env.Shard;
+import dev.tidemark.shard.Failures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -43,18 +44,9 @@ public final class Detour {
     var unused =
         future.whenComplete(
             (result, failure) ->
-                onShard(() -> runOrReport(shard, () -> callback.accept(result, failure))));
-  }
-
-  private static void runOrReport(Shard shard, Runnable callback) {
-    try {
-      callback.run();
-    } catch (RuntimeException e) {
-      shard.execute(
-          () -> {
-            throw e;
-          });
-    }
+                onShard(
+                    () ->
+                        Failures.escalate(() -> callback.accept(result, failure), shard::execute)));
   }
 
   static boolean isCurrent() {

@@ -2,6 +2,7 @@ package dev.tidemark.group;
 
 import dev.tidemark.env.Shard;
 import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.shard.Failures;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
@@ -138,11 +139,7 @@ final class OffsetsLoader implements CoordinatorLoader<CoordinatorRecord> {
       if (endIfResigned()) {
         return;
       }
-      try {
-        stepOrThrow();
-      } catch (IOException | RuntimeException e) {
-        fail(e);
-      }
+      Failures.tryRun(this::stepOrThrow, this::fail);
     }
 
     /** Leaves the future incomplete: the runtime would mistake its result for a later load's. */

@@ -2,6 +2,7 @@ package dev.tidemark.group;
 
 import dev.tidemark.group.OffsetsPartitions.HighWatermarkListener;
 import dev.tidemark.log.TransactionGuard;
+import dev.tidemark.shard.Failures;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -149,17 +150,16 @@ final class OffsetsWriter implements PartitionWriter {
     if (loaded == null) {
       throw Errors.NOT_LEADER_OR_FOLLOWER.exception();
     }
-    try {
-      if (Detour.isCurrent()) {
-        loaded.endOffset = appendLater(partition, loaded, records, transactionVersion);
-      } else {
-        loaded.endOffset = appendNow(partition, verificationGuard, records, transactionVersion);
-        loaded.appendedOffset = loaded.endOffset;
-      }
-    } catch (RuntimeException e) {
-      Detour.onShard(() -> onRejected.accept(partition));
-      throw e;
-    }
+    Failures.change(
+        () -> {
+          if (Detour.isCurrent()) {
+            loaded.endOffset = appendLater(partition, loaded, records, transactionVersion);
+          } else {
+            loaded.endOffset = appendNow(partition, verificationGuard, records, transactionVersion);
+            loaded.appendedOffset = loaded.endOffset;
+          }
+        },
+        e -> Detour.onShard(() -> onRejected.accept(partition)));
     return loaded.endOffset;
   }
 

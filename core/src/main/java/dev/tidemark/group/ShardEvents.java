@@ -3,6 +3,7 @@ package dev.tidemark.group;
 import dev.tidemark.env.Background;
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
+import dev.tidemark.shard.Failures;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -256,12 +257,12 @@ final class ShardEvents implements CoordinatorEventProcessor {
   }
 
   private boolean awaitRoll(TopicPartition partition) {
-    try {
-      return listener.awaitRoll(partition, () -> unpark(partition));
-    } catch (RuntimeException e) { // the log has failed, and so will the event
-      LOG.error("The roll of {} failed", partition, e);
-      return false;
-    }
+    return Failures.containAndGet(
+        () -> listener.awaitRoll(partition, () -> unpark(partition)),
+        e -> { // the log has failed, and so will the event
+          LOG.error("The roll of {} failed", partition, e);
+          return false;
+        });
   }
 
   private boolean hasTimeLeft(long turnStartNs) {
@@ -281,34 +282,31 @@ final class ShardEvents implements CoordinatorEventProcessor {
         && events.getFirst().event().key().equals(partition)) {
       batch.add(events.removeFirst().event());
     }
-    try {
-      listener.beforeDetour(partition);
-      shard
-          .background()
-          .run(
-              Background.GROUP_EVENTS,
-              () -> Detour.record(() -> batch.forEach(ShardEvents::run)),
-              Reply.of(
-                  effects -> apply(partition, new ArrayDeque<>(effects)),
-                  failure -> {
-                    listener.onDetourFailed(partition, failure);
-                    batch.forEach(event -> event.complete(failure));
-                    unpark(partition);
-                  }));
-      parked.put(partition.partition(), new ArrayDeque<>());
-    } catch (RuntimeException e) {
-      batch.forEach(event -> event.complete(e));
-    }
+    Failures.contain(
+        () -> submit(partition, batch), e -> batch.forEach(event -> event.complete(e)));
+  }
+
+  private void submit(TopicPartition partition, List<CoordinatorEvent> batch) {
+    listener.beforeDetour(partition);
+    shard
+        .background()
+        .run(
+            Background.GROUP_EVENTS,
+            () -> Detour.record(() -> batch.forEach(ShardEvents::run)),
+            Reply.of(
+                effects -> apply(partition, new ArrayDeque<>(effects)),
+                failure -> {
+                  listener.onDetourFailed(partition, failure);
+                  batch.forEach(event -> event.complete(failure));
+                  unpark(partition);
+                }));
+    parked.put(partition.partition(), new ArrayDeque<>());
   }
 
   private void apply(TopicPartition partition, Deque<Runnable> effects) {
     long startNs = shard.clock().monotonicNs();
     for (int i = 0; i < EFFECTS_PER_TURN && !effects.isEmpty() && hasTimeLeft(startNs); i++) {
-      try {
-        effects.removeFirst().run();
-      } catch (RuntimeException e) {
-        listener.onDetourFailed(partition, e);
-      }
+      Failures.contain(effects.removeFirst(), e -> listener.onDetourFailed(partition, e));
     }
     if (!effects.isEmpty()) {
       shard.execute(() -> apply(partition, effects));
@@ -326,13 +324,8 @@ final class ShardEvents implements CoordinatorEventProcessor {
   }
 
   // The runtime expects an event's exception to be passed to that event's complete method.
-  @SuppressWarnings("CatchingUnchecked")
   static void run(CoordinatorEvent event) {
-    try {
-      event.run();
-    } catch (RuntimeException | StackOverflowError e) {
-      event.complete(e);
-    }
+    Failures.contain(event::run, event::complete);
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.tidemark.link;
 
 import dev.tidemark.env.Shard;
 import dev.tidemark.replica.fetch.ReplicaFetcherConfig;
+import dev.tidemark.shard.Failures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -128,10 +129,10 @@ final class SourceFetcher {
       return;
     }
     try {
-      deliver(sent, response.responseData(session.sessionTopicNames(), version), nowMs);
-    } catch (RuntimeException e) {
-      session = newSession(); // the source takes the rest of the response as seen
-      throw e;
+      // The source takes the rest of the response as seen, so a failure needs a new session.
+      Failures.change(
+          () -> deliver(sent, response.responseData(session.sessionTopicNames(), version), nowMs),
+          e -> session = newSession());
     } finally {
       onIdle();
     }

@@ -1,6 +1,7 @@
 package dev.tidemark.maintenance;
 
 import dev.tidemark.env.Shard;
+import dev.tidemark.shard.Failures;
 import java.util.ArrayDeque;
 
 /**
@@ -32,14 +33,13 @@ public final class CleanerPermit {
       isTaken = next != null;
     }
     if (next != null) {
-      try {
-        next.run();
-      } catch (RuntimeException e) {
-        synchronized (this) {
-          waiting.addFirst(next);
-        }
-        throw e;
-      }
+      Failures.runOrUndo(
+          next::run,
+          () -> {
+            synchronized (this) {
+              waiting.addFirst(next);
+            }
+          });
     }
   }
 }

@@ -19,6 +19,7 @@ import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
+import dev.tidemark.shard.Failures;
 import dev.tidemark.shard.RestartingShard;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -414,16 +415,19 @@ public final class LogCleaner {
   private boolean apply(HostedReplica replica, Cleaner cleaner, Cleaner.Progress progress) {
     PartitionLog log = replica.log();
     try {
-      if (log.compaction().passes().onStep(cleaner, progress)) {
-        deleteRemovedFiles(replica);
-        return true;
-      }
-      abortChanged(log, cleaner);
+      return Failures.changeAndGet(
+          () -> {
+            if (log.compaction().passes().onStep(cleaner, progress)) {
+              deleteRemovedFiles(replica);
+              return true;
+            }
+            abortChanged(log, cleaner);
+            return false;
+          },
+          e -> log.failUnexpectedly("compaction", e));
     } catch (IOException e) {
       quarantine(log.id(), e);
       abortPass(cleaner, 0);
-    } catch (RuntimeException e) {
-      throw log.failUnexpectedly("compaction", e);
     }
     return false;
   }

@@ -15,6 +15,7 @@ import dev.tidemark.metadata.RegisteredShards;
 import dev.tidemark.protocol.PeerConnection;
 import dev.tidemark.protocol.field.PrivateField;
 import dev.tidemark.protocol.field.SessionTimeoutField;
+import dev.tidemark.shard.Failures;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
@@ -366,16 +367,8 @@ public final class BrokerLifecycle implements MetadataListener {
    */
   public void sendHeartbeatNow() {
     if (state == State.RUNNING || state == State.FENCED || state == State.STOPPING) {
-      try {
-        sendHeartbeat();
-      } catch (RuntimeException e) {
-        // Heartbeats may have stopped for good, and the caller would only fail its own request.
-        timers.schedule(
-            0,
-            () -> {
-              throw e;
-            });
-      }
+      // Heartbeats may stop for good, and the caller would only fail its own request.
+      Failures.escalate(this::sendHeartbeat, event -> timers.schedule(0, event));
     }
   }
 

@@ -2,6 +2,7 @@ package dev.tidemark.membership;
 
 import dev.tidemark.controller.loop.RoundRobinQueue;
 import dev.tidemark.protocol.PeerConnection;
+import dev.tidemark.shard.Failures;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -78,14 +79,17 @@ final class ForwardingChannels {
 
     void start() {
       inFlight.add(request.client());
-      try {
-        if (!request.call().sendOn(channel, this)) {
-          release();
-        }
-      } catch (RuntimeException e) { // must not fail the request whose event is running
-        release();
-        request.call().reject(e);
-      }
+      // An exception must not fail the request whose event is running.
+      Failures.contain(
+          () -> {
+            if (!request.call().sendOn(channel, this)) {
+              release();
+            }
+          },
+          e -> {
+            release();
+            request.call().reject(e);
+          });
     }
 
     /** Returns false if the request has ended before. */

@@ -1,5 +1,6 @@
 package dev.tidemark.metadata;
 
+import dev.tidemark.shard.Failures;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -93,15 +94,18 @@ public final class MetadataView {
       deletedBefore.addAll(delta.topicsDelta().deletedTopicIds());
     }
     for (MetadataListener listener : listeners) {
-      try {
-        listener.onMetadataUpdate(delta, newImage);
-      } catch (RuntimeException | Error e) {
-        image = applied; // heartbeats go on while the node stops, and must not acknowledge this
-        if (e instanceof Error && !(e instanceof StackOverflowError)) {
-          throw e; // already fatal
-        }
-        throw new MetadataApplyException(listener, newImage.provenance().lastContainedOffset(), e);
-      }
+      // Heartbeats go on while the node stops, and must not acknowledge a failed change.
+      Failures.runOrUndo(() -> publishTo(listener, delta, newImage), () -> image = applied);
     }
+  }
+
+  private static void publishTo(
+      MetadataListener listener, MetadataDelta delta, MetadataImage newImage) {
+    Failures.tryRun(
+        () -> listener.onMetadataUpdate(delta, newImage),
+        e -> {
+          throw new MetadataApplyException(
+              listener, newImage.provenance().lastContainedOffset(), e);
+        });
   }
 }

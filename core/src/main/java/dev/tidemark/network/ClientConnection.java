@@ -12,6 +12,7 @@ import dev.tidemark.protocol.request.LargeRequests;
 import dev.tidemark.protocol.request.ReceivedRequest;
 import dev.tidemark.protocol.request.RequestLimitException;
 import dev.tidemark.quota.ClientQuotas;
+import dev.tidemark.shard.Failures;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Iterator;
@@ -198,20 +199,27 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   }
 
   private void start(InboundFrame frame) {
+    Failures.contain(() -> parseAndStart(frame), this::reject);
+  }
+
+  private void parseAndStart(InboundFrame frame) {
     long startedNs;
     ReceivedRequest received;
+    boolean passedOn = false;
     try {
       startedNs = metrics.nowNs();
       ReceivedRequest token = sasl == null ? null : sasl.admit(frame.buffer());
       if (token == null && LargeRequests.isLarge(frame.buffer())) {
         readInBackground(frame);
+        passedOn = true;
         return;
       }
       received = token == null ? ReceivedRequest.parse(frame.buffer()) : token;
-    } catch (RuntimeException | StackOverflowError e) {
-      frame.release();
-      reject(e);
-      return;
+      passedOn = true;
+    } finally {
+      if (!passedOn) {
+        frame.release();
+      }
     }
     start(frame, received, startedNs);
   }
@@ -234,7 +242,8 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   private void onRead(InboundFrame frame, ReceivedRequest received) {
     reading = null;
     if (!closed && (!peerClosed || outlivesPeer(frame))) {
-      start(frame, received, metrics.nowNs());
+      long startedNs = metrics.nowNs();
+      Failures.contain(() -> start(frame, received, startedNs), this::reject);
     } else {
       frame.release();
     }
@@ -279,8 +288,6 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
       quota.start(request, isAuthenticated());
       adopted = request.adoptFrame(frame::release);
       suspended |= request.isSuspended();
-    } catch (RuntimeException | StackOverflowError e) {
-      reject(e);
     } finally {
       if (!adopted) {
         frame.release();
@@ -307,11 +314,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   }
 
   private void handle(Request request) {
-    try {
-      dispatch(request);
-    } catch (RuntimeException | StackOverflowError e) {
-      request.onHandlerFailure(e);
-    }
+    Failures.contain(() -> dispatch(request), request::onHandlerFailure);
   }
 
   private void dispatch(Request request) {
@@ -357,12 +360,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   @Override
   public void onCompleted(Request request) {
     shard.requireCurrent();
-    try {
-      sendCompleted(request);
-    } catch (RuntimeException e) {
-      closeAfterInternalError();
-      throw e;
-    }
+    Failures.change(() -> sendCompleted(request), e -> closeAfterInternalError());
   }
 
   private void sendCompleted(Request request) {
@@ -391,11 +389,12 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     }
     draining = true;
     try {
-      drain(startQueued);
-    } catch (RuntimeException e) {
-      draining = false; // so that closing abandons the started requests
-      closeAfterInternalError();
-      throw e;
+      Failures.change(
+          () -> drain(startQueued),
+          e -> {
+            draining = false; // so that closing abandons the started requests
+            closeAfterInternalError();
+          });
     } finally {
       draining = false;
     }

@@ -3,6 +3,7 @@ package dev.tidemark.network;
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Timers;
 import dev.tidemark.protocol.ErrorText;
+import dev.tidemark.shard.BugReports;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
@@ -70,6 +71,7 @@ public final class ClientErrorLogLimiter {
 
   /** Logs a failed request: at INFO if it is the client's fault, otherwise at ERROR. */
   void logFailure(String request, Throwable cause) {
+    BugReports.report(cause);
     if (!shouldLog(Kind.FAILED_REQUEST)) {
       return;
     }

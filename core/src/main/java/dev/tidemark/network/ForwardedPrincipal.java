@@ -1,5 +1,6 @@
 package dev.tidemark.network;
 
+import dev.tidemark.shard.Failures;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.DefaultPrincipalData;
@@ -22,13 +23,16 @@ public final class ForwardedPrincipal {
 
   /** Throws {@link InvalidRequestException} if the bytes are malformed. */
   public static KafkaPrincipal read(byte[] bytes) {
-    try {
-      ByteBuffer buffer = ByteBuffer.wrap(bytes);
-      short version = buffer.getShort();
-      DefaultPrincipalData data = new DefaultPrincipalData(new ByteBufferAccessor(buffer), version);
-      return new KafkaPrincipal(data.type(), data.name(), data.tokenAuthenticated());
-    } catch (RuntimeException e) {
-      throw new InvalidRequestException("the principal in the envelope cannot be read", e);
-    }
+    return Failures.tryGet(
+        () -> {
+          ByteBuffer buffer = ByteBuffer.wrap(bytes);
+          short version = buffer.getShort();
+          DefaultPrincipalData data =
+              new DefaultPrincipalData(new ByteBufferAccessor(buffer), version);
+          return new KafkaPrincipal(data.type(), data.name(), data.tokenAuthenticated());
+        },
+        e -> {
+          throw new InvalidRequestException("the principal in the envelope cannot be read", e);
+        });
   }
 }

@@ -4,6 +4,7 @@ import dev.tidemark.env.Background;
 import dev.tidemark.env.Reply;
 import dev.tidemark.protocol.request.LargeRequests;
 import dev.tidemark.protocol.request.ReceivedRequest;
+import dev.tidemark.shard.Failures;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -52,11 +53,7 @@ final class LargeFrameQueue {
     while (!busy && !waiting.isEmpty()) {
       Task next = waiting.iterator().next();
       waiting.remove(next);
-      try {
-        read(next);
-      } catch (RuntimeException e) {
-        next.reply.fail(e);
-      }
+      Failures.contain(() -> read(next), next.reply::fail);
     }
   }
 

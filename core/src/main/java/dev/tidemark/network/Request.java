@@ -8,6 +8,7 @@ import dev.tidemark.protocol.request.ReceivedRequest;
 import dev.tidemark.protocol.request.RequestLimitException;
 import dev.tidemark.protocol.request.RequestSlices;
 import dev.tidemark.protocol.request.RequestedKeys;
+import dev.tidemark.shard.Failures;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -178,21 +179,25 @@ public final class Request {
       requireAborted();
       return;
     }
-    OutboundFrame encoded;
-    try {
-      beforeResponse.accept(response);
-      if (owner.interceptResponse(this, response)) {
-        completed = true;
-        onAbandoned = null;
-        return;
-      }
-      encoded = encode(owner.throttled(this, response));
-    } catch (RuntimeException | StackOverflowError e) {
-      FileRecords.releaseAll(response);
-      onEncodingFailure(e);
-      return;
+    Optional<OutboundFrame> encoded =
+        Failures.tryGet(
+            () -> encodeUnlessIntercepted(response),
+            e -> {
+              FileRecords.releaseAll(response);
+              onEncodingFailure(e);
+              return Optional.empty();
+            });
+    encoded.ifPresent(this::respondWithFrame);
+  }
+
+  private Optional<OutboundFrame> encodeUnlessIntercepted(ApiMessage response) {
+    beforeResponse.accept(response);
+    if (owner.interceptResponse(this, response)) {
+      completed = true;
+      onAbandoned = null;
+      return Optional.empty();
     }
-    respondWithFrame(encoded);
+    return Optional.of(encode(owner.throttled(this, response)));
   }
 
   /**
@@ -281,12 +286,12 @@ public final class Request {
   }
 
   private @Nullable ApiMessage errorResponse(Throwable cause) {
-    try {
-      RequestedKeys.checkErrorResponse(body().data());
-      return body().getErrorResponse(0, shortened(cause)).data();
-    } catch (RuntimeException e) {
-      return null; // getErrorResponse iterates over the request's lists, which may be null
-    }
+    return Failures.tryGet(
+        () -> {
+          RequestedKeys.checkErrorResponse(body().data());
+          return body().getErrorResponse(0, shortened(cause)).data();
+        },
+        e -> null); // getErrorResponse iterates over the request's lists, which may be null
   }
 
   private Throwable shortened(Throwable cause) {
@@ -397,12 +402,9 @@ public final class Request {
     runContinuation(
         () -> {
           suspended = false;
-          try {
-            handling.run();
-          } catch (RuntimeException | StackOverflowError e) {
-            suspended = true; // the next request must not start before this one has failed
-            throw e;
-          }
+          Failures.runOrUndo(
+              handling::run,
+              () -> suspended = true); // the next request must not start before this one has failed
           if (!suspended) {
             endSuspension();
           }
@@ -432,11 +434,7 @@ public final class Request {
 
   /** Runs a step of this request, possibly in a later event. An exception fails the request. */
   public void runContinuation(Runnable step) {
-    try {
-      owner.run(this, step);
-    } catch (RuntimeException | StackOverflowError e) {
-      onHandlerFailure(e);
-    }
+    Failures.contain(() -> owner.run(this, step), this::onHandlerFailure);
   }
 
   /**

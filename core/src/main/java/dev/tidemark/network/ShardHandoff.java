@@ -1,6 +1,7 @@
 package dev.tidemark.network;
 
 import dev.tidemark.env.Shard;
+import dev.tidemark.shard.Failures;
 import java.util.function.Consumer;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -113,13 +114,6 @@ final class ShardHandoff implements RequestOwner {
   }
 
   private void onOrigin(Consumer<Request> step) {
-    origin.execute(
-        () -> {
-          try {
-            step.accept(original);
-          } catch (RuntimeException | StackOverflowError e) {
-            original.onHandlerFailure(e);
-          }
-        });
+    origin.execute(() -> Failures.contain(() -> step.accept(original), original::onHandlerFailure));
   }
 }

@@ -23,6 +23,7 @@ import dev.tidemark.quorum.QuorumVoter;
 import dev.tidemark.quorum.RefetchMarker;
 import dev.tidemark.quota.ClientQuotas;
 import dev.tidemark.records.RecordAccess;
+import dev.tidemark.shard.Failures;
 import dev.tidemark.topic.AutoTopicCreation;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -251,15 +252,14 @@ public final class Broker {
       List<BrokerIncarnation.Listener> advertisedController,
       Reply<Broker> reply) {
     control.execute(
-        () -> {
-          try {
-            NodeOutcome reported = new NodeOutcome(reply, fatalErrorHandler);
-            startControl(advertised, advertisedController, reported);
-            controlPlane.reportTo(reported);
-          } catch (IOException | RuntimeException e) {
-            data.execute(() -> reply.fail(e));
-          }
-        });
+        () ->
+            Failures.tryRun(
+                () -> {
+                  NodeOutcome reported = new NodeOutcome(reply, fatalErrorHandler);
+                  startControl(advertised, advertisedController, reported);
+                  controlPlane.reportTo(reported);
+                },
+                e -> data.execute(() -> reply.fail(e))));
   }
 
   /**

@@ -29,6 +29,7 @@ import dev.tidemark.repair.scrub.ReplicaPeers;
 import dev.tidemark.repair.scrub.Scrubber;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.replication.Replication;
+import dev.tidemark.shard.Failures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -176,14 +177,13 @@ final class ShardStorage {
   void open(Runnable done, Consumer<Throwable> onFailure) {
     shard.requireCurrent();
     Runnable onOpened =
-        () -> {
-          try {
-            startPeriodicWork();
-            done.run();
-          } catch (RuntimeException e) {
-            onFailure.accept(e);
-          }
-        };
+        () ->
+            Failures.tryRun(
+                () -> {
+                  startPeriodicWork();
+                  done.run();
+                },
+                onFailure::accept);
     whenViewCaughtUp =
         () -> {
           if (!stopped) {

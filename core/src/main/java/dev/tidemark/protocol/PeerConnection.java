@@ -6,6 +6,7 @@ import dev.tidemark.env.Dialer;
 import dev.tidemark.env.InboundFrame;
 import dev.tidemark.env.OutboundFrame;
 import dev.tidemark.env.Timers;
+import dev.tidemark.shard.Failures;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -116,12 +117,15 @@ public final class PeerConnection implements AutoCloseable {
       throw new IllegalStateException("The connection to " + host + ":" + port + " is closed");
     }
     int id = correlationId++;
-    OutboundFrame frame;
-    try {
-      frame = RequestEncoder.encode(api, version, id, clientId, request);
-    } catch (RuntimeException e) {
-      failUnencodable(
-          new InFlightRequest(id, api, version, OutboundFrame.of(List.of()), handler), e);
+    OutboundFrame frame =
+        Failures.tryGet(
+            () -> RequestEncoder.encode(api, version, id, clientId, request),
+            e -> {
+              failUnencodable(
+                  new InFlightRequest(id, api, version, OutboundFrame.of(List.of()), handler), e);
+              return null;
+            });
+    if (frame == null) {
       return;
     }
     InFlightRequest pending = new InFlightRequest(id, api, version, frame, handler);
@@ -227,16 +231,17 @@ public final class PeerConnection implements AutoCloseable {
 
   private static @Nullable ApiMessage parse(
       ApiKeys api, short version, int correlationId, ByteBuffer frame) {
-    try {
-      short headerVersion = api.responseHeaderVersion(version);
-      if (ResponseHeader.parse(frame, headerVersion).correlationId() != correlationId) {
-        return null;
-      }
-      return AbstractResponse.parseResponse(api, new ByteBufferAccessor(frame), version).data();
-    } catch (
-        RuntimeException e) { // Kafka's generated readers throw various exceptions on bad input
+    short headerVersion = api.responseHeaderVersion(version);
+    boolean matches =
+        Failures.tryGet(
+            () -> ResponseHeader.parse(frame, headerVersion).correlationId() == correlationId,
+            e -> false);
+    if (!matches) {
       return null;
     }
+    return Failures.tryGet(
+        () -> AbstractResponse.parseResponse(api, new ByteBufferAccessor(frame), version).data(),
+        e -> null);
   }
 
   /** A request that awaits its response. */

@@ -2,6 +2,7 @@ package dev.tidemark.quorum;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.log.common.CorruptLogException;
+import dev.tidemark.shard.Failures;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -61,16 +62,14 @@ final class MetadataSnapshots {
   }
 
   private boolean isValid(SnapshotId id) {
-    try {
-      var unused = readVerified(dir, id.fileName());
-      return true;
-    } catch (IOException | RuntimeException e) {
-      if (e instanceof IOException failure && !(e instanceof CorruptLogException)) {
-        readFailure = failure;
-      }
-      LOG.error("{}; reading an older snapshot and the log instead", e.getMessage());
-      return false;
-    }
+    return Failures.tryRun(
+        () -> readVerified(dir, id.fileName()),
+        e -> {
+          if (e instanceof IOException failure && !(e instanceof CorruptLogException)) {
+            readFailure = failure;
+          }
+          LOG.error("{}; reading an older snapshot and the log instead", e.getMessage());
+        });
   }
 
   /** Throws if {@link #listValid} has skipped a snapshot that it could not read. */

@@ -13,6 +13,7 @@ import dev.tidemark.log.common.LogOffsetOutOfRangeException;
 import dev.tidemark.log.common.LogRead;
 import dev.tidemark.log.epoch.EpochEnd;
 import dev.tidemark.protocol.batch.BatchHeader;
+import dev.tidemark.shard.Failures;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -80,20 +81,19 @@ final class RaftLogStore implements RaftLog {
       throws IOException {
     RecoveredLog recovered = RecoveredLog.open(dir, known, advice, clock);
     PartitionLog log = recovered.log();
-    try {
-      log.flushAndWait(); // a killed process may have left records in the page cache
-      dir.sync(); // its last vote may be unsynced too
-      RaftLogStore opened = new RaftLogStore(dir, recovered, clock);
-      opened.unsyncedMarker.delete();
-      CleanShutdownMarker.delete(dir);
-      if (opened.truncateToLatestSnapshot()) {
-        LOG.info("{} continues from {}", dir.path(), opened.snapshots.last().fileName());
-      }
-      return opened;
-    } catch (IOException | RuntimeException e) {
-      log.close(false);
-      throw e;
-    }
+    return Failures.getOrUndo(
+        () -> {
+          log.flushAndWait(); // a killed process may have left records in the page cache
+          dir.sync(); // its last vote may be unsynced too
+          RaftLogStore opened = new RaftLogStore(dir, recovered, clock);
+          opened.unsyncedMarker.delete();
+          CleanShutdownMarker.delete(dir);
+          if (opened.truncateToLatestSnapshot()) {
+            LOG.info("{} continues from {}", dir.path(), opened.snapshots.last().fileName());
+          }
+          return opened;
+        },
+        () -> log.close(false));
   }
 
   RecoveredLog.Known reopenState() {

@@ -5,6 +5,8 @@ import dev.tidemark.env.Directory;
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.common.CorruptLogException;
+import dev.tidemark.shard.BugReports;
+import dev.tidemark.shard.Failures;
 import dev.tidemark.shard.ShardCalls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -101,13 +103,12 @@ public final class RaftMetadataLog implements MetadataLog {
     RaftLogStore log = RaftLogStore.open(dir, known, advice, shard.clock());
     RaftNode started = new RaftNode(config, log, shard, dialer, new NodeListener());
     node = started;
-    try {
-      started.start(dir, advice);
-    } catch (IOException | RuntimeException e) {
-      node = null;
-      started.abandon(e);
-      throw e;
-    }
+    Failures.runOrUndo(
+        () -> started.start(dir, advice),
+        () -> {
+          node = null;
+          started.abandon();
+        });
   }
 
   /**
@@ -328,11 +329,9 @@ public final class RaftMetadataLog implements MetadataLog {
         return;
       }
       LOG.warn("Node {} cannot read all of {}; taking a new snapshot", config.nodeId(), dir.path());
-      try {
-        snapshotDelivered(current, content);
-      } catch (RuntimeException e) {
-        LOG.error("Failed to take a snapshot in place of the unreadable metadata", e);
-      }
+      Failures.contain(
+          () -> snapshotDelivered(current, content),
+          e -> LOG.error("Failed to take a snapshot in place of the unreadable metadata", e));
     }
 
     @Override
@@ -374,16 +373,19 @@ public final class RaftMetadataLog implements MetadataLog {
     if (closed || node != null || saved == null) {
       return;
     }
-    try {
-      startNode(saved);
+    if (Failures.tryRun(() -> startNode(saved), this::onReopenFailed)) {
       LOG.warn("The metadata log was reopened and has rejoined the quorum");
       failure = null;
-    } catch (CorruptLogException e) {
-      failure = e;
-      fatalErrorHandler.accept(String.valueOf(e.getMessage()));
-    } catch (IOException | RuntimeException e) {
-      failure = e;
-      LOG.error("Failed to reopen the metadata log; will retry: {}", e.getMessage());
+    }
+  }
+
+  private void onReopenFailed(Exception cause) {
+    failure = cause;
+    if (cause instanceof CorruptLogException) {
+      fatalErrorHandler.accept(String.valueOf(cause.getMessage()));
+    } else {
+      BugReports.report(cause);
+      LOG.error("Failed to reopen the metadata log; will retry: {}", cause.getMessage());
       reopenLater();
     }
   }

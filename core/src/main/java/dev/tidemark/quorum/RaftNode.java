@@ -4,6 +4,7 @@ import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
+import dev.tidemark.shard.Failures;
 import dev.tidemark.shard.ShardCalls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -271,27 +272,30 @@ final class RaftNode {
   }
 
   private boolean poll() {
-    try {
-      inbox.onPoll();
-      client.poll();
-      RuntimeException swallowed = listenerFailure == null ? log.readFailure() : listenerFailure;
-      if (swallowed != null) {
-        throw swallowed;
-      }
-      LeaderAndEpoch current = client.leaderAndEpoch();
-      pause.update(current.epoch(), current.leaderId().isPresent());
-      if (current.isLeader(config.nodeId())) {
-        floor.onLeading(
-            client.logEndOffset(), client.highWatermark().orElse(-1), time.milliseconds());
-      }
-      return true;
-    } catch (RuntimeException e) {
-      if (log.readFailure() != null) {
-        eventListener.onUnreadable();
-      }
-      fail(e);
-      return false;
-    }
+    return Failures.tryGet(
+        () -> {
+          inbox.onPoll();
+          client.poll();
+          RuntimeException swallowed =
+              listenerFailure == null ? log.readFailure() : listenerFailure;
+          if (swallowed != null) {
+            throw swallowed;
+          }
+          LeaderAndEpoch current = client.leaderAndEpoch();
+          pause.update(current.epoch(), current.leaderId().isPresent());
+          if (current.isLeader(config.nodeId())) {
+            floor.onLeading(
+                client.logEndOffset(), client.highWatermark().orElse(-1), time.milliseconds());
+          }
+          return true;
+        },
+        e -> {
+          if (log.readFailure() != null) {
+            eventListener.onUnreadable();
+          }
+          fail(e);
+          return false;
+        });
   }
 
   /** Releases the messages that a timeout produced; they depend on no unsynced data. */
@@ -313,15 +317,19 @@ final class RaftNode {
     }
   }
 
+  private void abandon(Exception cause) {
+    try {
+      abandon();
+    } catch (IOException e) {
+      cause.addSuppressed(e);
+    }
+  }
+
   /** Stops without a sync or an event, so that no request or timer drives this node again. */
-  void abandon(Exception cause) {
+  void abandon() throws IOException {
     if (!isClosed) {
       stop();
-      try {
-        log.close(false);
-      } catch (IOException e) {
-        cause.addSuppressed(e);
-      }
+      log.close(false);
     }
   }
 
@@ -365,16 +373,15 @@ final class RaftNode {
       onResponse.accept(errorResponse);
       return;
     }
-    try {
-      turnFollows = true;
-      enqueue(requests++, listener, version, request, onResponse);
-      turnFollows = false;
-      turn();
-    } catch (RuntimeException e) {
-      // Stops the node. Failing only this request could leave Raft without a timer.
-      shard.execute(() -> ShardCalls.rethrow(e));
-      throw e;
-    }
+    Failures.change(
+        () -> {
+          turnFollows = true;
+          enqueue(requests++, listener, version, request, onResponse);
+          turnFollows = false;
+          turn();
+        },
+        // Stops the node. Failing only this request could leave Raft without a timer.
+        e -> shard.execute(() -> ShardCalls.rethrow(e)));
     if (request.apiKey() == ApiKeys.UPDATE_RAFT_VOTER.id) {
       shard.execute(this::storeStaticVoters);
     }

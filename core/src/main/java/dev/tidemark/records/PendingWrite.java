@@ -12,6 +12,7 @@ import dev.tidemark.partition.request.AppendListener;
 import dev.tidemark.partition.request.PartitionRouter;
 import dev.tidemark.partition.request.ProduceBatch;
 import dev.tidemark.protocol.batch.BatchHeader;
+import dev.tidemark.shard.Failures;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -77,12 +78,8 @@ final class PendingWrite implements AppendListener {
   }
 
   private void append() {
-    try {
-      if (!completed) {
-        router.append(batch, this);
-      }
-    } catch (RuntimeException e) {
-      onFailure(e);
+    if (!completed) {
+      Failures.contain(() -> router.append(batch, this), this::onFailure);
     }
   }
 

@@ -15,6 +15,7 @@ import dev.tidemark.replica.isr.ReplicaProgress;
 import dev.tidemark.replica.losttail.ElectionLoss;
 import dev.tidemark.replica.losttail.SeenLeader;
 import dev.tidemark.replica.stats.LeaderStatus;
+import dev.tidemark.shard.Failures;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -320,19 +321,19 @@ public final class PartitionLeader extends PartitionReplica {
   }
 
   private AppendResult onAppended(long endBefore, AppendResult result, int bytes) {
-    try {
-      if (!result.duplicate()) {
-        isrState.onLeaderAppend(endBefore);
-        countAppended(result.lastOffset() - result.baseOffset() + 1, bytes);
-        meters.onAppended(endBefore, bytes);
-      }
-      syncIfDue();
-      advanceHighWatermark();
-      observers.onLogEnd(this);
-      return result;
-    } catch (RuntimeException e) {
-      throw log().failUnexpectedly("append", e);
-    }
+    return Failures.changeAndGet(
+        () -> {
+          if (!result.duplicate()) {
+            isrState.onLeaderAppend(endBefore);
+            countAppended(result.lastOffset() - result.baseOffset() + 1, bytes);
+            meters.onAppended(endBefore, bytes);
+          }
+          syncIfDue();
+          advanceHighWatermark();
+          observers.onLogEnd(this);
+          return result;
+        },
+        e -> log().failUnexpectedly("append", e));
   }
 
   /**
@@ -344,11 +345,9 @@ public final class PartitionLeader extends PartitionReplica {
       throws LogOffsetOutOfRangeException, IOException {
 
     log().advanceLogStartOffset(newStartOffset, highWatermark());
-    try {
-      logStart.onDeleted(() -> observers.onLowWatermark(this));
-    } catch (RuntimeException e) {
-      throw log().failUnexpectedly("moving the log start", e);
-    }
+    Failures.change(
+        () -> logStart.onDeleted(() -> observers.onLowWatermark(this)),
+        e -> log().failUnexpectedly("moving the log start", e));
   }
 
   public LeaderCompaction compaction() {
@@ -410,12 +409,12 @@ public final class PartitionLeader extends PartitionReplica {
   public void forceSync(WaitingAcknowledgement acknowledgement) {
     await(waitingForForcedSync, log().durableEndOffset(), log().logEndOffset(), acknowledgement);
     if (!waitingForForcedSync.isEmpty()) {
-      try {
-        log().expectSyncs();
-        startSync();
-      } catch (RuntimeException e) {
-        throw log().failUnexpectedly("sync", e);
-      }
+      Failures.change(
+          () -> {
+            log().expectSyncs();
+            startSync();
+          },
+          e -> log().failUnexpectedly("sync", e));
     }
   }
 
@@ -547,22 +546,24 @@ public final class PartitionLeader extends PartitionReplica {
       return;
     }
     try {
-      EpochEnd diverging = Divergence.of(this, fetch);
-      if (loss != null) {
-        loss.onFetch(fetch.replicaId(), fetch.fetchOffset(), diverging);
-      }
-      if (diverging == null && !compaction().mustStartOver(fetch)) {
-        updateFollower(follower, fetch);
-      } else {
-        follower.onMismatch();
-      }
+      Failures.change(
+          () -> {
+            EpochEnd diverging = Divergence.of(this, fetch);
+            if (loss != null) {
+              loss.onFetch(fetch.replicaId(), fetch.fetchOffset(), diverging);
+            }
+            if (diverging == null && !compaction().mustStartOver(fetch)) {
+              updateFollower(follower, fetch);
+            } else {
+              follower.onMismatch();
+            }
+          },
+          e -> log().failUnexpectedly("a follower's Fetch", e));
     } catch (LogOffsetOutOfRangeException e) {
       follower.onMismatch(); // the read for this request reports the error
       if (loss != null && fetch.fetchOffset() < log().logStartOffset()) {
         loss.onFetch(fetch.replicaId(), fetch.fetchOffset(), reads().divergingOutside(fetch));
       }
-    } catch (RuntimeException e) {
-      throw log().failUnexpectedly("a follower's Fetch", e);
     }
   }
 

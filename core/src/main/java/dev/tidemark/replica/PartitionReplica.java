@@ -10,6 +10,7 @@ import dev.tidemark.log.common.LogConfig;
 import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.replica.stats.ReplicaEvents;
 import dev.tidemark.replica.stats.TopicStats;
+import dev.tidemark.shard.Failures;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -212,20 +213,17 @@ public abstract sealed class PartitionReplica implements AutoCloseable
     // A listener may add or remove listeners during the notification.
     List<HighWatermarkListener> current = listeners;
     listeners = new ArrayList<>(current.size());
-    RuntimeException first = null;
-    for (HighWatermarkListener listener : current) {
-      boolean stays = true;
-      try {
-        stays = listener.onHighWatermark(this);
-      } catch (RuntimeException e) { // a bug in one listener must not leave the others waiting
-        first = first == null ? e : first;
-      }
+    Failures.notifyEach(current, this::notifyListener);
+  }
+
+  private void notifyListener(HighWatermarkListener listener) {
+    boolean stays = true;
+    try {
+      stays = listener.onHighWatermark(this);
+    } finally {
       if (stays) {
         listeners.add(listener);
       }
-    }
-    if (first != null) {
-      throw first;
     }
   }
 

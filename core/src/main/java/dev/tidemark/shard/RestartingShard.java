@@ -25,12 +25,12 @@ public final class RestartingShard implements Shard, Timers, Background {
   }
 
   private void guard(Runnable event) {
-    try {
-      event.run();
-    } catch (RuntimeException e) {
-      restart.run();
-      throw new ContainedException(component + " restarts", e);
-    }
+    Failures.change(
+        event::run,
+        e -> {
+          restart.run();
+          throw new ContainedException(component + " restarts", e);
+        });
   }
 
   @Override

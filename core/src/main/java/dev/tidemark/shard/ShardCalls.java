@@ -109,13 +109,10 @@ public final class ShardCalls<T> {
     }
     run(
         index,
-        target -> {
-          try {
-            call.start(target, onCallerShard(done, onFailure));
-          } catch (RuntimeException e) {
-            shards.get(here).execute(() -> onFailure.accept(e));
-          }
-        });
+        target ->
+            Failures.contain(
+                () -> call.start(target, onCallerShard(done, onFailure)),
+                e -> shards.get(here).execute(() -> onFailure.accept(e))));
   }
 
   /**
@@ -169,24 +166,16 @@ public final class ShardCalls<T> {
    */
   public <R> Consumer<R> onCallerShard(Consumer<R> done, Consumer<RuntimeException> onFailure) {
     return result -> {
-      try {
-        shards
-            .get(here)
-            .execute(
-                () -> {
-                  try {
-                    done.accept(result);
-                  } catch (RuntimeException e) {
-                    onFailure.accept(e);
-                  }
-                });
-      } catch (RuntimeException e) {
-        if (result instanceof Releasable held) {
-          held.release();
-        }
-        // Not rethrown: an unrelated request may be delivering the result, and would catch it.
-        shards.get(here).execute(() -> onFailure.accept(e));
-      }
+      Runnable deliver = () -> Failures.contain(() -> done.accept(result), onFailure);
+      Failures.contain(
+          () -> shards.get(here).execute(deliver),
+          e -> {
+            if (result instanceof Releasable held) {
+              held.release();
+            }
+            // Not rethrown: an unrelated request may be delivering the result, and would catch it.
+            shards.get(here).execute(() -> onFailure.accept(e));
+          });
     };
   }
 }

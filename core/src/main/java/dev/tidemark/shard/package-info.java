@@ -1,4 +1,7 @@
-/** Which data shard owns a partition, calls between shards, and the types that complete calls. */
+/**
+ * Which data shard owns a partition, calls between shards, the types that complete calls, and the
+ * rule for exceptions.
+ */
 @NullMarked
 package dev.tidemark.shard;
 

@@ -5,6 +5,7 @@ import dev.tidemark.group.BackgroundStart;
 import dev.tidemark.group.Detour;
 import dev.tidemark.group.GroupCoordination;
 import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.shard.Failures;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -118,15 +119,7 @@ public final class GroupShareState implements GroupCoordination.ShareState {
 
   private void whenStarted(Runnable action, CompletableFuture<?> future) {
     Detour.onShard(
-        () ->
-            services.whenStarted(
-                () -> {
-                  try {
-                    action.run();
-                  } catch (RuntimeException e) {
-                    future.completeExceptionally(e);
-                  }
-                }));
+        () -> services.whenStarted(() -> Failures.contain(action, future::completeExceptionally)));
   }
 
   @Override

@@ -7,6 +7,7 @@ import dev.tidemark.log.common.LogOffsetOutOfRangeException;
 import dev.tidemark.replica.HighWatermarkListener;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
+import dev.tidemark.shard.Failures;
 import dev.tidemark.share.GroupBudget.Holder;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -202,13 +203,12 @@ final class LedSharePartition implements HighWatermarkListener {
     if (failure() != null) {
       return;
     }
-    try {
-      step.run();
-      proceed();
-    } catch (RuntimeException e) {
-      close(NOT_LEADER); // the locks are gone, as after a failover
-      throw e;
-    }
+    Failures.change(
+        () -> {
+          step.run();
+          proceed();
+        },
+        e -> close(NOT_LEADER)); // the locks are gone, as after a failover
     deliverResults();
   }
 

@@ -1,6 +1,7 @@
 package dev.tidemark.share;
 
 import dev.tidemark.env.Timers;
+import dev.tidemark.shard.Failures;
 import dev.tidemark.shard.Join;
 import dev.tidemark.shard.ShardCalls;
 import dev.tidemark.shard.ShardPlacement;
@@ -222,11 +223,7 @@ public final class ShareFetch {
 
   /** An exception must fail this request, and not the event that ended its wait. */
   private void guarded(Runnable step) {
-    try {
-      step.run();
-    } catch (RuntimeException e) {
-      onFailure.accept(e);
-    }
+    Failures.contain(step, onFailure);
   }
 
   private void stopWaiting() {

@@ -5,6 +5,7 @@ import dev.tidemark.env.Reply;
 import dev.tidemark.metadata.DefaultReplicationFactor;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.protocol.ErrorText;
+import dev.tidemark.shard.Failures;
 import dev.tidemark.shard.Join;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -78,7 +79,6 @@ public final class AutoTopicCreation {
     for (String name : missing) {
       List<Join> existing = waiting.get(name);
       if (existing == null) {
-        waiting.put(name, new ArrayList<>(List.of(join)));
         request.topics().mustAdd(topicFactory.apply(name));
       } else {
         existing.add(join);
@@ -86,12 +86,11 @@ public final class AutoTopicCreation {
     }
     if (!request.topics().isEmpty()) {
       CreationReply reply = new CreationReply(request);
-      try {
-        freeSpace.check(() -> creator.create(request, reply), reply::fail);
-      } catch (RuntimeException e) {
-        reply.names.forEach(waiting::remove); // or later requests would wait for this attempt
-        throw e;
-      }
+      reply.names.forEach(name -> waiting.put(name, new ArrayList<>(List.of(join))));
+      // Later requests must not wait for an attempt that has not started.
+      Failures.runOrUndo(
+          () -> freeSpace.check(() -> creator.create(request, reply), reply::fail),
+          () -> reply.names.forEach(waiting::remove));
     }
   }
 

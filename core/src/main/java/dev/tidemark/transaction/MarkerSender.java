@@ -5,6 +5,7 @@ import dev.tidemark.peer.BrokerQueues;
 import dev.tidemark.peer.InterBroker;
 import dev.tidemark.protocol.batch.TransactionMarker;
 import dev.tidemark.protocol.field.MarkerFields;
+import dev.tidemark.shard.Failures;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -130,11 +131,7 @@ public final class MarkerSender {
      * request, and no timeout would send this marker again, so the coordinator reloads.
      */
     private void onLocalResult(Attempt attempt, Errors error) {
-      try {
-        onResult(attempt, error);
-      } catch (RuntimeException e) {
-        throw coordinator.failUnexpectedly(e);
-      }
+      Failures.change(() -> onResult(attempt, error), coordinator::failUnexpectedly);
     }
 
     void onResult(Attempt attempt, Errors error) {

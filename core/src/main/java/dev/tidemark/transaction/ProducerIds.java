@@ -1,6 +1,7 @@
 package dev.tidemark.transaction;
 
 import dev.tidemark.env.Reply;
+import dev.tidemark.shard.Failures;
 import java.util.ArrayDeque;
 import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
 import org.apache.kafka.server.common.ProducerIdsBlock;
@@ -79,12 +80,9 @@ public final class ProducerIds {
                 waiting.remove().fail(cause);
               }
             });
-    try {
-      source.next(reply);
-    } catch (RuntimeException e) {
-      requestInFlight = false; // set before the call, since the source may reply at once
-      throw e;
-    }
+    Failures.runOrUndo(
+        () -> source.next(reply),
+        () -> requestInFlight = false); // set before the call, since the source may reply at once
   }
 
   private void serveWaiting() {

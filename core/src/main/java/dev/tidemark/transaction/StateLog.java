@@ -6,11 +6,11 @@ import dev.tidemark.log.Prefetch;
 import dev.tidemark.log.VerifiedReads;
 import dev.tidemark.log.common.AppendOrigin;
 import dev.tidemark.log.common.AppendRejectedException;
-import dev.tidemark.log.common.LogOffsetOutOfRangeException;
 import dev.tidemark.log.common.LogRead;
 import dev.tidemark.replica.HighWatermarkListener;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
+import dev.tidemark.shard.Failures;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -86,24 +86,26 @@ final class StateLog implements HighWatermarkListener {
       return;
     }
     PartitionLog log = leader.log();
-    try {
-      long start = Math.max(offset, log.logStartOffset());
-      LogRead read = log.read(start, LOAD_STEP_BYTES, true, log.logEndOffset());
-      if (read.isEmpty()) {
-        whenCommitted(done);
-        return;
-      }
-      TransactionLogFormat.read(VerifiedReads.batches(log, read), replay);
-      shard.execute(() -> loadFrom(read.nextOffset(), replay, done));
-    } catch (IOException | LogOffsetOutOfRangeException | RuntimeException e) {
-      LOG.error(
-          "Cannot load the transactions of {} from offset {}. Retrying; if this replica is damaged, run 'tidemark failover --partition {}'.",
-          log.id(),
-          offset,
-          log.id().dirName(),
-          e);
-      shard.timers().schedule(LOAD_RETRY_BACKOFF_MS, () -> loadFrom(offset, replay, done));
-    }
+    Failures.tryRun(
+        () -> {
+          long start = Math.max(offset, log.logStartOffset());
+          LogRead read = log.read(start, LOAD_STEP_BYTES, true, log.logEndOffset());
+          if (read.isEmpty()) {
+            whenCommitted(done);
+            return;
+          }
+          TransactionLogFormat.read(VerifiedReads.batches(log, read), replay);
+          shard.execute(() -> loadFrom(read.nextOffset(), replay, done));
+        },
+        e -> {
+          LOG.error(
+              "Cannot load the transactions of {} from offset {}. Retrying; if this replica is damaged, run 'tidemark failover --partition {}'.",
+              log.id(),
+              offset,
+              log.id().dirName(),
+              e);
+          shard.timers().schedule(LOAD_RETRY_BACKOFF_MS, () -> loadFrom(offset, replay, done));
+        });
   }
 
   /**
@@ -115,13 +117,13 @@ final class StateLog implements HighWatermarkListener {
   }
 
   private void afterRoll(Runnable action) {
-    try {
-      if (!isStopped()) {
-        action.run();
-      }
-    } catch (RuntimeException e) {
-      throw failUnexpectedly(e);
-    }
+    Failures.change(
+        () -> {
+          if (!isStopped()) {
+            action.run();
+          }
+        },
+        this::failUnexpectedly);
   }
 
   /** Appends the batch and returns {@code NONE}, or a retriable error if the append failed. */
@@ -141,9 +143,9 @@ final class StateLog implements HighWatermarkListener {
     }
   }
 
-  /** Fails the log, so that the ids are loaded again in a new epoch. Returns {@code cause}. */
-  RuntimeException failUnexpectedly(RuntimeException cause) {
-    return leader.log().failUnexpectedly("a request to the transaction coordinator", cause);
+  /** Fails the log, so that the ids are loaded again in a new epoch. */
+  void failUnexpectedly(RuntimeException cause) {
+    leader.log().failUnexpectedly("a request to the transaction coordinator", cause);
   }
 
   /**
@@ -153,12 +155,9 @@ final class StateLog implements HighWatermarkListener {
    */
   void whenCommitted(Runnable action) {
     waiters.add(new Waiter(leader.log().logEndOffset(), action));
-    try {
-      onHighWatermark(leader);
-    } catch (RuntimeException e) {
-      waiters.removeLast(); // or the action would run twice if the caller retries
-      throw e;
-    }
+    Failures.runOrUndo(
+        () -> onHighWatermark(leader),
+        waiters::removeLast); // or the action would run twice if the caller retries
   }
 
   @Override

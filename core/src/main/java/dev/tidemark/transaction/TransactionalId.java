@@ -6,6 +6,7 @@ import dev.tidemark.env.ContainedException;
 import dev.tidemark.env.Probe;
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Timers;
+import dev.tidemark.shard.Failures;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import org.apache.kafka.common.protocol.Errors;
@@ -74,11 +75,13 @@ final class TransactionalId {
    * left half started. The id would then stay busy.
    */
   private void runOrReload(Operation operation) {
-    try {
-      run(operation);
-    } catch (RuntimeException e) {
-      throw running == null ? e : partition.log().failUnexpectedly(e);
-    }
+    Failures.change(
+        () -> run(operation),
+        e -> {
+          if (running != null) {
+            partition.log().failUnexpectedly(e);
+          }
+        });
   }
 
   private ArrayDeque<Operation> queue(Operation operation) {
@@ -148,17 +151,21 @@ final class TransactionalId {
   }
 
   private void write(Operation operation, TransactionRecord next, Runnable whenCommitted) {
-    ByteBuffer batch;
-    try {
-      batch = encode(next);
-    } catch (RuntimeException e) {
-      operation.fail(Errors.UNKNOWN_SERVER_ERROR);
-      context()
-          .shard()
-          .execute(
-              () -> {
-                throw new ContainedException("a request to the transaction coordinator fails", e);
-              });
+    ByteBuffer batch =
+        Failures.tryGet(
+            () -> encode(next),
+            e -> {
+              operation.fail(Errors.UNKNOWN_SERVER_ERROR);
+              context()
+                  .shard()
+                  .execute(
+                      () -> {
+                        throw new ContainedException(
+                            "a request to the transaction coordinator fails", e);
+                      });
+              return null;
+            });
+    if (batch == null) {
       return;
     }
     Errors error = partition.log().append(batch);

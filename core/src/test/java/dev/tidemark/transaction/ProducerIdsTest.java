@@ -1,6 +1,7 @@
 package dev.tidemark.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.tidemark.env.Reply;
@@ -25,6 +26,25 @@ class ProducerIdsTest {
     List<Long> served = new ArrayList<>();
 
     assertThatIllegalStateException().isThrownBy(() -> ids.next(Reply.of(id -> {}, cause -> {})));
+    ids.next(Reply.of(served::add, cause -> {}));
+
+    assertThat(served).hasSize(1);
+  }
+
+  @Test
+  void aBlockIsRequestedAgainAfterAStackOverflow() {
+    ProducerIds ids =
+        new ProducerIds(
+            reply -> {
+              if (requests++ == 0) {
+                throw new StackOverflowError();
+              }
+              reply.succeed(new ProducerIdsBlock(1, 0, 10));
+            });
+    List<Long> served = new ArrayList<>();
+
+    assertThatExceptionOfType(StackOverflowError.class)
+        .isThrownBy(() -> ids.next(Reply.of(id -> {}, cause -> {})));
     ids.next(Reply.of(served::add, cause -> {}));
 
     assertThat(served).hasSize(1);

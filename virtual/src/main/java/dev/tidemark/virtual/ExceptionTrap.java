@@ -37,6 +37,24 @@ public final class ExceptionTrap {
   private boolean isHurried;
   private @Nullable InjectedException thrown;
 
+  /** Drops the frames that the core's {@code Failures} adds, which would use up a site's depth. */
+  private static final class WithoutGuards implements Predicate<StackFrame> {
+    private boolean afterLambda;
+    private boolean afterGuard;
+
+    @Override
+    public boolean test(StackFrame frame) {
+      if (frame.getClassName().equals("dev.tidemark.shard.Failures")) {
+        afterGuard = true;
+        return false;
+      }
+      boolean repeatsLambda = afterGuard && afterLambda; // the method that declares the step
+      afterGuard = false;
+      afterLambda = frame.getMethodName().startsWith("lambda$");
+      return !repeatsLambda;
+    }
+  }
+
   /** The exception that a trap throws. */
   public static final class InjectedException extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -136,6 +154,7 @@ public final class ExceptionTrap {
                 .takeWhile(frame -> !frame.getClassName().equals(Scheduler.class.getName()))
                 .filter(frame -> frame.getClassName().startsWith("dev.tidemark."))
                 .filter(frame -> !frame.getClassName().startsWith("dev.tidemark.virtual."))
+                .filter(new WithoutGuards())
                 .limit(depth)
                 .toList());
   }

@@ -3,6 +3,7 @@ package dev.tidemark.api.transaction;
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Probe;
 import dev.tidemark.protocol.batch.TransactionMarker;
+import dev.tidemark.shard.Failures;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -85,12 +86,9 @@ final class PendingMarkers {
     Write write = new Write(clock.monotonicMs(), receiver);
     writes.remove(key);
     writes.put(key, write);
-    try {
-      writer.accept(key.marker, result -> onResult(key, write, result));
-    } catch (RuntimeException e) {
-      writes.remove(key, write); // no result will come for a retry to wait for
-      throw e;
-    }
+    Failures.runOrUndo(
+        () -> writer.accept(key.marker, result -> onResult(key, write, result)),
+        () -> writes.remove(key, write)); // no result will come for a retry to wait for
   }
 
   private void onResult(Key key, Write write, Errors result) {

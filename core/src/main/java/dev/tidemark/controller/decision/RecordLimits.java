@@ -1,6 +1,7 @@
 package dev.tidemark.controller.decision;
 
 import dev.tidemark.metadata.RejectedException;
+import dev.tidemark.shard.Failures;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
@@ -37,11 +38,11 @@ public final class RecordLimits {
   }
 
   private static int size(ApiMessageAndVersion record) {
-    try {
-      return record.message().size(new ObjectSerializationCache(), record.version());
-    } catch (RuntimeException e) {
-      throw new RejectedException(
-          Errors.INVALID_REQUEST, "The change cannot be stored: " + e.getMessage());
-    }
+    return Failures.tryGet(
+        () -> record.message().size(new ObjectSerializationCache(), record.version()),
+        e -> {
+          throw new RejectedException(
+              Errors.INVALID_REQUEST, "The change cannot be stored: " + e.getMessage());
+        });
   }
 }

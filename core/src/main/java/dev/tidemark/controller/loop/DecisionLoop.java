@@ -11,6 +11,8 @@ import dev.tidemark.metadata.RejectedException;
 import dev.tidemark.quorum.Leadership;
 import dev.tidemark.quorum.MetadataBatch;
 import dev.tidemark.quorum.MetadataLog;
+import dev.tidemark.shard.BugReports;
+import dev.tidemark.shard.Failures;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -295,15 +297,18 @@ public final class DecisionLoop {
       reply.fail(notActive());
       return;
     }
-    Decision<T> decision;
-    try {
-      decision = decider.apply(image);
-      RecordLimits.check(decision.records());
-    } catch (RejectedException e) {
-      reply.fail(e.toApiException());
-      return;
-    } catch (RuntimeException e) {
-      reply.fail(e);
+    Decision<T> decision =
+        Failures.tryGet(
+            () -> {
+              Decision<T> made = decider.apply(image);
+              RecordLimits.check(made.records());
+              return made;
+            },
+            e -> {
+              reply.fail(rejection(e));
+              return null;
+            });
+    if (decision == null) {
       return;
     }
     if (decision.records().isEmpty()) {
@@ -373,18 +378,28 @@ public final class DecisionLoop {
     return next;
   }
 
+  /** The error for an operation whose decider has thrown. A decider changes no state. */
+  static Throwable rejection(RuntimeException thrown) {
+    if (thrown instanceof RejectedException rejected) {
+      return rejected.toApiException();
+    }
+    BugReports.report(thrown);
+    return thrown;
+  }
+
   /** Takes a snapshot only with no batch in flight, when the image matches the log end. */
   private void takeSnapshotIfDue() {
     Consumer<ImageWriter> content = inFlight || !log.isSnapshotDue() ? null : imageContent();
     if (content == null) {
       return;
     }
-    try {
-      log.takeSnapshot(content);
-    } catch (IOException | RuntimeException e) {
-      LOG.error(
-          "Failed to take a snapshot, so the metadata log keeps growing: {}", e.getMessage(), e);
-    }
+    Failures.tryRun(
+        () -> log.takeSnapshot(content),
+        e ->
+            LOG.error(
+                "Failed to take a snapshot, so the metadata log keeps growing: {}",
+                e.getMessage(),
+                e));
   }
 
   /**

@@ -6,7 +6,7 @@ import dev.tidemark.controller.config.ConfigEffects;
 import dev.tidemark.controller.decision.Decision;
 import dev.tidemark.controller.decision.RecordLimits;
 import dev.tidemark.env.Reply;
-import dev.tidemark.metadata.RejectedException;
+import dev.tidemark.shard.Failures;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.metadata.ConfigRecord;
@@ -36,22 +36,28 @@ final class SharedBatch implements Reply<Boolean> {
   /** Decides an operation. Returns false, and adds nothing, if it needs another batch. */
   <T> boolean add(AdminOperation<T> operation) {
     Reply<T> reply = operation.reply();
-    try {
-      Decision<T> decision = operation.decider().apply(currentImage());
-      long addedBytes = RecordLimits.check(decision.records());
-      if (!isShareable(operation.kind(), decision)
-          || records.size() + decision.records().size() > MAX_RECORDS
-          || bytes + addedBytes > MAX_BYTES) {
-        return false;
-      }
-      T response = requireNonNull(decision.response());
-      records.addAll(decision.records());
-      bytes += addedBytes;
-      replies.add(Reply.of(committed -> reply.succeed(response), reply::fail));
-    } catch (RuntimeException e) {
-      Throwable cause = e instanceof RejectedException rejected ? rejected.toApiException() : e;
-      replies.add(Reply.of(committed -> reply.fail(cause), reply::fail));
+    return Failures.tryGet(
+        () -> addIfShareable(operation),
+        e -> {
+          Throwable cause = DecisionLoop.rejection(e);
+          replies.add(Reply.of(committed -> reply.fail(cause), reply::fail));
+          return true;
+        });
+  }
+
+  private <T> boolean addIfShareable(AdminOperation<T> operation) {
+    Reply<T> reply = operation.reply();
+    Decision<T> decision = operation.decider().apply(currentImage());
+    long addedBytes = RecordLimits.check(decision.records());
+    if (!isShareable(operation.kind(), decision)
+        || records.size() + decision.records().size() > MAX_RECORDS
+        || bytes + addedBytes > MAX_BYTES) {
+      return false;
     }
+    T response = requireNonNull(decision.response());
+    records.addAll(decision.records());
+    bytes += addedBytes;
+    replies.add(Reply.of(committed -> reply.succeed(response), reply::fail));
     return true;
   }
 

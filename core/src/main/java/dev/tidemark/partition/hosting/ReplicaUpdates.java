@@ -11,7 +11,7 @@ import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
-import dev.tidemark.shard.ShardCalls;
+import dev.tidemark.shard.Failures;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -162,11 +162,7 @@ final class ReplicaUpdates {
    * replica may be left without a role.
    */
   private void applyForRequest(HostedReplica replica) {
-    try {
-      applyIfDeferred(replica);
-    } catch (RuntimeException e) {
-      shard.execute(() -> ShardCalls.rethrow(e));
-    }
+    Failures.escalate(() -> applyIfDeferred(replica), shard::execute);
   }
 
   private void applyIfDeferred(HostedReplica replica) {

@@ -21,6 +21,7 @@ import dev.tidemark.partition.SlotState;
 import dev.tidemark.partition.move.LogDirMoveAccess.FutureReplica;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionReplica;
+import dev.tidemark.shard.Failures;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -135,12 +136,8 @@ final class LogDirMove {
     if (state == State.PAUSED || state == State.LEFT) {
       return;
     }
-    try {
-      end();
-    } catch (RuntimeException e) {
-      shard.execute(this::restore); // a request's handler catches e, and the copy would stay
-      throw e;
-    }
+    // A request's handler stops the exception, and the copy would stay.
+    Failures.change(this::end, e -> shard.execute(this::restore));
   }
 
   private <T> void inBackground(Background.Work<T> work, Reply<T> reply) {

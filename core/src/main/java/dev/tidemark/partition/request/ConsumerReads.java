@@ -11,6 +11,7 @@ import dev.tidemark.freshness.RecordResult;
 import dev.tidemark.log.Prefetch;
 import dev.tidemark.partition.Partitions;
 import dev.tidemark.replica.PartitionReplica;
+import dev.tidemark.shard.Failures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -129,14 +130,11 @@ final class ConsumerReads {
       done.accept(first.complete(fetch));
       return null;
     }
+    // An exception must not fail the append that ended the wait.
     Runnable readAgain =
-        () -> {
-          try {
-            done.accept(attempt(fetch, staleness).complete(fetch));
-          } catch (RuntimeException e) {
-            onFailure.accept(e); // must not fail the append that ended the wait
-          }
-        };
+        () ->
+            Failures.contain(
+                () -> done.accept(attempt(fetch, staleness).complete(fetch)), onFailure);
     return awaitMore(first, fetch, readAgain)::cancel;
   }
 

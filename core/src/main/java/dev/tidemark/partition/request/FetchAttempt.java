@@ -10,6 +10,7 @@ import dev.tidemark.protocol.request.ReceivedRequest;
 import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
+import dev.tidemark.shard.Failures;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -116,12 +117,7 @@ final class FetchAttempt {
   }
 
   private PartitionData readOrRelease(PartitionFetch one, @Nullable PartitionReplica partition) {
-    try {
-      return read(one, partition);
-    } catch (RuntimeException e) {
-      release();
-      throw e;
-    }
+    return Failures.getOrUndo(() -> read(one, partition), this::release);
   }
 
   /** A consumer that is ahead may come from a successor, and must not reset or truncate. */
@@ -243,14 +239,13 @@ final class FetchAttempt {
    */
   private static List<AbortedTransaction> abortedIn(LogRead read, PartitionReplica partition)
       throws IOException {
-    try {
-      return aborted(partition, read.startOffset(), read.nextOffset());
-    } catch (IOException | RuntimeException e) {
-      if (read.slice() != null) {
-        read.slice().release();
-      }
-      throw e;
-    }
+    return Failures.getOrUndo(
+        () -> aborted(partition, read.startOffset(), read.nextOffset()),
+        () -> {
+          if (read.slice() != null) {
+            read.slice().release();
+          }
+        });
   }
 
   private static List<AbortedTransaction> aborted(

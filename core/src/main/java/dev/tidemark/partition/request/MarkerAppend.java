@@ -12,6 +12,7 @@ import dev.tidemark.partition.Partitions;
 import dev.tidemark.protocol.batch.TransactionMarker;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.WaitingAcknowledgement;
+import dev.tidemark.shard.Failures;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -105,11 +106,8 @@ final class MarkerAppend {
             done.accept(error);
           }
         };
-    try {
-      run(partitions, marker, syncs, nowMs, once);
-    } catch (RuntimeException e) {
-      once.accept(Errors.UNKNOWN_SERVER_ERROR);
-      throw e;
-    }
+    Failures.change(
+        () -> run(partitions, marker, syncs, nowMs, once),
+        e -> once.accept(Errors.UNKNOWN_SERVER_ERROR));
   }
 }

@@ -13,6 +13,7 @@ import dev.tidemark.protocol.field.ReadPointField;
 import dev.tidemark.replica.LeaderProofs;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
+import dev.tidemark.shard.Failures;
 import java.io.IOException;
 import java.util.function.Consumer;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
@@ -90,17 +91,16 @@ final class OffsetLookups {
       Consumer<RuntimeException> onFailure) {
     PartitionLeader leader = partitions.find(query.topic(), query.partition().partitionIndex());
     Consumer<Boolean> afterWait =
-        isProven -> {
-          try {
-            if (isProven) {
-              lookUp(query, done, onFailure);
-            } else {
-              done.accept(failed(query.partition(), Errors.NOT_LEADER_OR_FOLLOWER));
-            }
-          } catch (RuntimeException e) {
-            onFailure.accept(e);
-          }
-        };
+        isProven ->
+            Failures.contain(
+                () -> {
+                  if (isProven) {
+                    lookUp(query, done, onFailure);
+                  } else {
+                    done.accept(failed(query.partition(), Errors.NOT_LEADER_OR_FOLLOWER));
+                  }
+                },
+                onFailure);
     // A read point gets its new round from the read gate.
     LeaderProofs.Round round =
         isReadPoint(query) ? LeaderProofs.Round.RECENT : LeaderProofs.Round.NEW;

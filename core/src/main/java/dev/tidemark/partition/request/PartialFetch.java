@@ -1,5 +1,6 @@
 package dev.tidemark.partition.request;
 
+import dev.tidemark.shard.Failures;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,13 +23,12 @@ final class PartialFetch {
         };
     if (fetch.maxWaitMs() > 0) {
       readNow =
-          () -> {
-            try {
-              cancelWait = owner.fetch(fetch.part(fetch.partitions(), 0, 0), once, onFailure);
-            } catch (RuntimeException e) {
-              onFailure.accept(e);
-            }
-          };
+          () ->
+              Failures.contain(
+                  () ->
+                      cancelWait =
+                          owner.fetch(fetch.part(fetch.partitions(), 0, 0), once, onFailure),
+                  onFailure);
     }
     cancelWait = owner.fetch(fetch, once, onFailure);
     return this::cancel;

@@ -15,6 +15,7 @@ import dev.tidemark.protocol.request.ReceivedRequest;
 import dev.tidemark.replica.LeaderProofs;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.WaitingAcknowledgement;
+import dev.tidemark.shard.Failures;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
@@ -72,14 +73,13 @@ final class PartitionAppend implements WaitingAcknowledgement {
   }
 
   void start() {
-    try {
-      if (!awaitProof() && checkAndAppend()) {
-        report();
-      }
-    } catch (RuntimeException e) {
-      rememberRejection();
-      throw e;
-    }
+    Failures.runOrUndo(
+        () -> {
+          if (!awaitProof() && checkAndAppend()) {
+            report();
+          }
+        },
+        this::rememberRejection);
   }
 
   private boolean awaitProof() {
@@ -216,23 +216,27 @@ final class PartitionAppend implements WaitingAcknowledgement {
   private void resume(Runnable next) {
     boolean wasWaiting = isWaiting;
     isWaiting = false;
-    try {
-      if (listener.isCancelled()) {
-        fail(Errors.NETWORK_EXCEPTION, "the client has disconnected");
-      } else {
-        next.run();
-      }
-      if (wasWaiting && !isWaiting && listener.startsFurtherAppends()) {
-        // The result resumes this connection, which must not overtake the other waiters.
-        shard.execute(this::report);
-        return;
-      }
-    } catch (RuntimeException e) {
-      rememberRejection();
-      listener.onFailure(e);
-      return;
-    }
-    if (!isWaiting) {
+    boolean reportsNow =
+        Failures.containAndGet(
+            () -> {
+              if (listener.isCancelled()) {
+                fail(Errors.NETWORK_EXCEPTION, "the client has disconnected");
+              } else {
+                next.run();
+              }
+              if (wasWaiting && !isWaiting && listener.startsFurtherAppends()) {
+                // The result resumes this connection, which must not overtake the other waiters.
+                shard.execute(this::report);
+                return false;
+              }
+              return !isWaiting;
+            },
+            e -> {
+              rememberRejection();
+              listener.onFailure(e);
+              return false;
+            });
+    if (reportsNow) {
       report();
     }
   }

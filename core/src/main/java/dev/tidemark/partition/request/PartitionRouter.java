@@ -8,6 +8,7 @@ import dev.tidemark.log.common.LogId;
 import dev.tidemark.protocol.FileRecords;
 import dev.tidemark.protocol.batch.TransactionMarker;
 import dev.tidemark.protocol.field.ShardRouteField;
+import dev.tidemark.shard.Failures;
 import dev.tidemark.shard.ShardCalls;
 import dev.tidemark.shard.ShardPlacement.Share;
 import java.io.IOException;
@@ -113,15 +114,16 @@ public final class PartitionRouter {
     }
     var caller = shards.shard(shards.here());
     byOwner.forEach(
-        (owner, owned) -> {
-          try {
-            shards.run(owner, partitions -> partitions.appendFor(connectionId, owned, caller));
-          } catch (RuntimeException e) {
-            // The request holds its buffer until every batch has a result.
-            owned.forEach(
-                one -> one.listener().onResult(RemoteAppends.failed(one.batch(), e), false));
-          }
-        });
+        (owner, owned) ->
+            Failures.contain(
+                () ->
+                    shards.run(
+                        owner, partitions -> partitions.appendFor(connectionId, owned, caller)),
+                // The request holds its buffer until every batch has a result.
+                e ->
+                    owned.forEach(
+                        one ->
+                            one.listener().onResult(RemoteAppends.failed(one.batch(), e), false))));
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.tidemark.partition.request;
 
 import dev.tidemark.env.Background;
 import dev.tidemark.log.Prefetch;
+import dev.tidemark.shard.Failures;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -51,13 +52,13 @@ final class PrefetchedRead {
   }
 
   private void onLoaded() {
-    try {
-      if (!cancelled && !startLoading()) {
-        cancelRead = read.get();
-      }
-    } catch (RuntimeException e) {
-      onFailure.accept(e);
-    }
+    Failures.contain(
+        () -> {
+          if (!cancelled && !startLoading()) {
+            cancelRead = read.get();
+          }
+        },
+        onFailure);
   }
 
   private void cancel() {

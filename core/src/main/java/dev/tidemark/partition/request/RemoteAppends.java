@@ -2,6 +2,7 @@ package dev.tidemark.partition.request;
 
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Shard;
+import dev.tidemark.shard.Failures;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -88,11 +89,7 @@ final class RemoteAppends {
     private void appendNext() {
       awaitsResult = true;
       Relay relay = new Relay(queue.remove());
-      try {
-        appender.accept(relay.append.batch(), relay);
-      } catch (RuntimeException e) {
-        relay.onFailure(e);
-      }
+      Failures.contain(() -> appender.accept(relay.append.batch(), relay), relay::onFailure);
     }
 
     private final class Relay implements AppendListener {

@@ -6,6 +6,7 @@ import dev.tidemark.env.Clock;
 import dev.tidemark.protocol.FileRecords;
 import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.protocol.request.ReceivedRequest;
+import dev.tidemark.shard.Failures;
 import dev.tidemark.shard.ShardCalls;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,11 +96,11 @@ final class SplitFetch {
       int minBytes = (int) Math.min(Integer.MAX_VALUE, part.bytes + share);
       PartialFetch partial = new PartialFetch(fetch.part(part.partitions, minBytes, waitMs));
       part.running = partial;
-      try {
-        shards.<FetchResult>await(
-            part.owner, partial::start, result -> deliver(part, result), this::fail);
-      } catch (RuntimeException e) {
-        fail(e);
+      Runnable start =
+          () ->
+              shards.<FetchResult>await(
+                  part.owner, partial::start, result -> deliver(part, result), this::fail);
+      if (!Failures.contain(start, this::fail)) {
         return;
       }
     }

@@ -3,6 +3,7 @@ package dev.tidemark.partition.request;
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.Prefetch;
 import dev.tidemark.protocol.request.RequestSlices;
+import dev.tidemark.shard.Failures;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -64,15 +65,14 @@ final class SteppedRead {
 
   private void scheduleStep(FetchAttempt attempt, Consumer<FetchAttempt> done) {
     shard.execute(
-        () -> {
-          try {
-            if (!cancelled) {
-              step(attempt, done);
-            }
-          } catch (RuntimeException e) {
-            fail(e);
-          }
-        });
+        () ->
+            Failures.contain(
+                () -> {
+                  if (!cancelled) {
+                    step(attempt, done);
+                  }
+                },
+                this::fail));
   }
 
   private void step(FetchAttempt attempt, Consumer<FetchAttempt> done) {

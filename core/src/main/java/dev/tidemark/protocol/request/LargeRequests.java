@@ -1,5 +1,6 @@
 package dev.tidemark.protocol.request;
 
+import dev.tidemark.shard.Failures;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
@@ -60,14 +61,14 @@ public final class LargeRequests {
       return true;
     }
     OutlineReader reader = new OutlineReader(frame.duplicate(), maxEntries, MAX_CHARS_ON_SHARD);
-    try {
-      reader.skipStruct(headerSchema(frame));
-      reader.skipStruct(bodySchema(frame));
-      return false;
-    } catch (RuntimeException e) {
-      // Also for a malformed frame, since Kafka's reader may read further than this scan.
-      return true;
-    }
+    return Failures.tryGet(
+        () -> {
+          reader.skipStruct(headerSchema(frame));
+          reader.skipStruct(bodySchema(frame));
+          return false;
+        },
+        // Also for a malformed frame, since Kafka's reader may read further than this scan.
+        e -> true);
   }
 
   /** Returns the client id of a large frame, or null if it is absent or malformed. */
@@ -93,17 +94,17 @@ public final class LargeRequests {
 
   /** True for a Produce request with acks=0. Reads only the fields before its topics. */
   public static boolean hasNoAcks(ByteBuffer frame) {
-    try {
-      if (!isSupported(frame) || apiOf(frame) != ApiKeys.PRODUCE) {
-        return false;
-      }
-      ByteBuffer fields = frame.duplicate();
-      OutlineReader reader = afterHeader(fields);
-      reader.skip(bodySchema(frame).get("transactional_id").def.type);
-      return fields.getShort() == 0;
-    } catch (RuntimeException e) {
-      return false; // a malformed request would only close the connection
-    }
+    return Failures.tryGet(
+        () -> {
+          if (!isSupported(frame) || apiOf(frame) != ApiKeys.PRODUCE) {
+            return false;
+          }
+          ByteBuffer fields = frame.duplicate();
+          OutlineReader reader = afterHeader(fields);
+          reader.skip(bodySchema(frame).get("transactional_id").def.type);
+          return fields.getShort() == 0;
+        },
+        e -> false); // a malformed request would only close the connection
   }
 
   /**
@@ -112,19 +113,21 @@ public final class LargeRequests {
    */
   public static ReceivedRequest read(ByteBuffer frame) {
     int sizeInBytes = frame.remaining();
-    try {
-      var unused = afterHeader(frame.duplicate());
-    } catch (RuntimeException e) {
-      throw ReceivedRequest.unreadable("the request header", e);
-    }
+    var unused =
+        Failures.tryGet(
+            () -> afterHeader(frame.duplicate()),
+            e -> {
+              throw ReceivedRequest.unreadable("the request header", e);
+            });
     RequestHeader header = ReceivedRequest.parseHeader(frame);
-    try {
-      return RequestShape.of(header.apiKey()).sliceDepth() == 0
-          ? readWhole(header, frame, sizeInBytes)
-          : readSlices(header, frame, sizeInBytes);
-    } catch (RuntimeException e) {
-      throw ReceivedRequest.unreadable(header, e);
-    }
+    return Failures.tryGet(
+        () ->
+            RequestShape.of(header.apiKey()).sliceDepth() == 0
+                ? readWhole(header, frame, sizeInBytes)
+                : readSlices(header, frame, sizeInBytes),
+        e -> {
+          throw ReceivedRequest.unreadable(header, e);
+        });
   }
 
   private static ReceivedRequest readWhole(RequestHeader header, ByteBuffer body, int sizeInBytes) {

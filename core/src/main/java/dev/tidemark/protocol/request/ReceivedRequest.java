@@ -1,6 +1,7 @@
 package dev.tidemark.protocol.request;
 
 import dev.tidemark.protocol.batch.BatchHeader;
+import dev.tidemark.shard.Failures;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -82,22 +83,24 @@ public record ReceivedRequest(
     ApiKeys api = header.apiKey();
     short version = header.apiVersion();
     int start = bytes.position();
-    try {
-      Readable fields =
-          sizeInBytes < CountedReadable.MIN_REQUEST_BYTES
-              ? new ByteBufferAccessor(bytes)
-              : new CountedReadable(api, version, bytes, slices);
-      // Like Kafka, ignore bytes after the body: librdkafka pads its Metadata request.
-      AbstractRequest body = AbstractRequest.parseRequest(api, version, fields).request;
-      RequestedKeys.normalize(body.data());
-      ApiException excess =
-          fields instanceof CountedReadable counted && counted.mayRepeatLongText()
-              ? RequestText.excess(api, version, bytes.duplicate().position(start))
-              : null;
-      return new ReceivedRequest(header, body, false, sizeInBytes, excess, null);
-    } catch (RuntimeException e) {
-      throw unreadable(header, e);
-    }
+    return Failures.tryGet(
+        () -> {
+          Readable fields =
+              sizeInBytes < CountedReadable.MIN_REQUEST_BYTES
+                  ? new ByteBufferAccessor(bytes)
+                  : new CountedReadable(api, version, bytes, slices);
+          // Like Kafka, ignore bytes after the body: librdkafka pads its Metadata request.
+          AbstractRequest body = AbstractRequest.parseRequest(api, version, fields).request;
+          RequestedKeys.normalize(body.data());
+          ApiException excess =
+              fields instanceof CountedReadable counted && counted.mayRepeatLongText()
+                  ? RequestText.excess(api, version, bytes.duplicate().position(start))
+                  : null;
+          return new ReceivedRequest(header, body, false, sizeInBytes, excess, null);
+        },
+        e -> {
+          throw unreadable(header, e);
+        });
   }
 
   /** Parses a request that is about to be sliced, and removes its duplicate entries. */
@@ -118,14 +121,16 @@ public record ReceivedRequest(
   }
 
   static RequestHeader parseHeader(ByteBuffer frame) {
-    try {
-      LargeRequests.checkHeader(frame);
-      RequestHeader header = RequestHeader.parse(frame);
-      String unused = RequestText.encodable(header.clientId());
-      return header;
-    } catch (RuntimeException e) {
-      throw unreadable("the request header", e);
-    }
+    return Failures.tryGet(
+        () -> {
+          LargeRequests.checkHeader(frame);
+          RequestHeader header = RequestHeader.parse(frame);
+          String unused = RequestText.encodable(header.clientId());
+          return header;
+        },
+        e -> {
+          throw unreadable("the request header", e);
+        });
   }
 
   static RuntimeException unreadable(RequestHeader header, RuntimeException cause) {

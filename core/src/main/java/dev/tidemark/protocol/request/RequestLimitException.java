@@ -2,6 +2,7 @@ package dev.tidemark.protocol.request;
 
 import dev.tidemark.env.OutboundFrame;
 import dev.tidemark.protocol.ResponseEncoder;
+import dev.tidemark.shard.Failures;
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -66,13 +67,13 @@ public final class RequestLimitException extends InvalidRequestException {
     if (error != null) {
       return withResponse(header, error);
     }
-    try {
-      AbstractRequest body = request.get().body();
-      RequestedKeys.checkErrorResponse(body.data());
-      return withResponse(header, body.getErrorResponse(0, forEachEntry()).data());
-    } catch (RuntimeException e) {
-      return this; // the request exceeds another limit too
-    }
+    return Failures.tryGet(
+        () -> {
+          AbstractRequest body = request.get().body();
+          RequestedKeys.checkErrorResponse(body.data());
+          return withResponse(header, body.getErrorResponse(0, forEachEntry()).data());
+        },
+        e -> this); // the request exceeds another limit too
   }
 
   private RequestLimitException withResponse(RequestHeader header, @Nullable ApiMessage error) {

@@ -7,6 +7,7 @@ import dev.tidemark.protocol.field.ShardRouteField;
 import dev.tidemark.replica.ReplicaContext;
 import dev.tidemark.replica.isr.FollowerFetch;
 import dev.tidemark.replica.isr.ReplicaRounds;
+import dev.tidemark.shard.Failures;
 import dev.tidemark.shard.ShardPlacement.Share;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -377,13 +378,12 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
 
   private void continueReading(FetchRequestData request, Reading current) {
     reading = null;
-    try {
-      readAndRespond(request, current);
-    } catch (RuntimeException e) {
-      release(current.parts);
-      supersede(); // partitions may have left the queue unsent, and a new session has them all
-      throw e;
-    }
+    Failures.change(
+        () -> readAndRespond(request, current),
+        e -> {
+          release(current.parts);
+          supersede(); // partitions may have left the queue unsent, and a new session has them all
+        });
   }
 
   private void readAndRespond(FetchRequestData request, Reading current) {
