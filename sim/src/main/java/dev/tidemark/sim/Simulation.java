@@ -2,6 +2,7 @@ package dev.tidemark.sim;
 
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.ReadConfig;
+import dev.tidemark.shard.BugReports;
 import dev.tidemark.sim.check.Anomaly;
 import dev.tidemark.sim.check.ClusterChecks;
 import dev.tidemark.sim.check.GroupHistory;
@@ -11,6 +12,7 @@ import dev.tidemark.sim.check.ReplicaHealth;
 import dev.tidemark.sim.check.TransactionHistory;
 import dev.tidemark.sim.check.Violations;
 import dev.tidemark.sim.fault.Emphasis;
+import dev.tidemark.sim.fault.EventExceptions;
 import dev.tidemark.sim.fault.FailedRequests;
 import dev.tidemark.sim.fault.FaultKind;
 import dev.tidemark.sim.fault.FaultMix;
@@ -203,11 +205,9 @@ public final class Simulation {
 
   public Outcome run() {
     try {
-      runAll();
+      BugReports.observe(this::onContainedBug, this::runAll);
     } catch (IOException | RuntimeException | AssertionError e) {
-      StringWriter text = new StringWriter();
-      e.printStackTrace(new PrintWriter(text));
-      violations.add("an event failed: " + text);
+      onEventFailed(e);
     }
 
     requireNoFailures(cluster, mix);
@@ -235,6 +235,21 @@ public final class Simulation {
         scheduler.trace().events(),
         scheduler.trace().hash(),
         coverage);
+  }
+
+  /** An injected exception may cause others until its node has restarted. */
+  private void onContainedBug(Throwable bug) {
+    if (!EventExceptions.isInjected(bug)
+        && !EventExceptions.haveOccurred(cluster.all())
+        && (link == null || !EventExceptions.haveOccurred(link.cluster().all()))) {
+      onEventFailed(bug);
+    }
+  }
+
+  private void onEventFailed(Throwable failure) {
+    StringWriter text = new StringWriter();
+    failure.printStackTrace(new PrintWriter(text));
+    violations.add("an event failed: " + text);
   }
 
   private int acknowledged() {

@@ -190,7 +190,8 @@ public final class EventExceptions {
     }
   }
 
-  private static boolean isInjected(Throwable failure) {
+  /** Whether a trap has thrown the exception or one of its causes. */
+  public static boolean isInjected(Throwable failure) {
     return failure instanceof ExceptionTrap.InjectedException
         || (failure.getCause() != null && isInjected(failure.getCause()));
   }
