@@ -11,6 +11,7 @@ import dev.tidemark.log.file.FileNames;
 import dev.tidemark.log.file.ForwardingDirectory;
 import dev.tidemark.log.manifest.LogEditor;
 import dev.tidemark.log.segment.Segment;
+import dev.tidemark.shard.Failures;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,12 +120,14 @@ final class BackgroundFiles {
     overfilled = null;
     if (isDue && !status.isClosedOrFailed()) {
       try {
-        log.activity().touch();
-        startRoll(state.logEndOffset);
+        status.guard(
+            "roll",
+            () -> {
+              log.activity().touch();
+              startRoll(state.logEndOffset);
+            });
       } catch (IOException e) {
         IOException unused = status.failed("roll", e);
-      } catch (RuntimeException e) {
-        throw status.failUnexpectedly("roll", e);
       }
     }
   }
@@ -143,7 +146,7 @@ final class BackgroundFiles {
         finish(written);
       }
     } finally {
-      Callbacks.runAll(written.waiters);
+      Failures.notifyEach(written.waiters, Runnable::run);
     }
   }
 
@@ -169,7 +172,7 @@ final class BackgroundFiles {
       abandoned = roll;
       roll = null;
       log.state().hasUnfinishedRoll = true;
-      later.accept(() -> Callbacks.runAll(waiters));
+      later.accept(() -> Failures.notifyEach(waiters, Runnable::run));
     }
   }
 
@@ -183,12 +186,14 @@ final class BackgroundFiles {
   private void finish(SegmentRoll started) {
     roll = null;
     try {
-      started.finish();
-      log.activity().touch();
+      status.guard(
+          "roll",
+          () -> {
+            started.finish();
+            log.activity().touch();
+          });
     } catch (IOException e) {
       IOException unused = status.failed("roll", e);
-    } catch (RuntimeException e) {
-      throw status.failUnexpectedly("roll", e);
     }
   }
 

@@ -15,6 +15,7 @@ import dev.tidemark.log.producer.ProducerWindow;
 import dev.tidemark.log.segment.Segment;
 import dev.tidemark.log.segment.StoredBatchRules;
 import dev.tidemark.log.segment.TxnIndexChecksum;
+import dev.tidemark.shard.Failures;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -136,11 +137,10 @@ public final class Compaction {
   private boolean replaceSegments(CleanedSegment cleaned) throws IOException {
     activity.touch();
     try {
-      return swapIn(cleaned);
+      return Failures.changeAndGet(
+          () -> swapIn(cleaned), bug -> status.failUnexpectedly("compaction", bug));
     } catch (IOException e) {
       throw status.failedHalfway("compaction", e);
-    } catch (RuntimeException e) {
-      throw status.failUnexpectedly("compaction", e);
     }
   }
 

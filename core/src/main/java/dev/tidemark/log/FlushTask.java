@@ -2,6 +2,7 @@ package dev.tidemark.log;
 
 import dev.tidemark.env.Background;
 import dev.tidemark.env.Reply;
+import dev.tidemark.shard.Failures;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -36,16 +37,14 @@ public final class FlushTask implements Background.Work<Boolean>, Reply<Boolean>
    * since no later flush could complete behind this one.
    */
   public void submit(Runnable submission) {
-    try {
-      submission.run();
-    } catch (RuntimeException e) {
-      if (flush.hasTruncation()) {
-        status.onTruncationFailed();
-      }
-      RuntimeException bug = status.failUnexpectedly("flush", e);
-      complete(bug);
-      throw bug;
-    }
+    Failures.change(
+        submission::run,
+        bug -> {
+          if (flush.hasTruncation()) {
+            status.onTruncationFailed();
+          }
+          complete(status.failUnexpectedly("flush", bug));
+        });
   }
 
   @Override

@@ -9,6 +9,7 @@ import dev.tidemark.env.Randomness;
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.journal.JournalEntry;
+import dev.tidemark.shard.Failures;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -280,7 +281,7 @@ public final class Journal {
       }
     }
     try {
-      Callbacks.runAll(waiters);
+      Failures.notifyEach(waiters, Runnable::run);
     } finally {
       Open journal = requireNonNull(open);
       if (!waiting.isEmpty() || (isSynced && journal.ring().hasUnrecordedRelease())) {

@@ -19,6 +19,7 @@ import dev.tidemark.log.segment.Segment;
 import dev.tidemark.log.segment.SegmentMarkers;
 import dev.tidemark.log.segment.TxnIndexChecksum;
 import dev.tidemark.protocol.batch.BatchHeader;
+import dev.tidemark.shard.Failures;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,26 +63,21 @@ final class LogRecovery {
       UnsyncedRewrite.run(dir, options.recoveryPoint(), 0);
     }
     LogState state = new LogState(id, dir, config, clock);
-    try {
-      dir.create();
-      List<String> names = SwapFiles.complete(dir);
-      if (!options.appendsSynced()) {
-        new SegmentCheck(dir, names, options, config).run();
-      }
-      PartitionFiles files = PartitionFiles.load(id, dir, names, state.unsynced);
-      new LogRecovery(state, options, files).run();
-      SegmentMarkers.complete(state.dir, state.segments);
-      TxnIndexChecksum.updateAll(state.dir);
-      TxnIndexChecksum.loadSums(state.dir, state.segments, names);
-      return state;
-    } catch (IOException | RuntimeException e) {
-      try {
-        state.closeFiles();
-      } catch (IOException alsoFailed) {
-        e.addSuppressed(alsoFailed);
-      }
-      throw e;
-    }
+    return Failures.getOrUndo(
+        () -> {
+          dir.create();
+          List<String> names = SwapFiles.complete(dir);
+          if (!options.appendsSynced()) {
+            new SegmentCheck(dir, names, options, config).run();
+          }
+          PartitionFiles files = PartitionFiles.load(id, dir, names, state.unsynced);
+          new LogRecovery(state, options, files).run();
+          SegmentMarkers.complete(state.dir, state.segments);
+          TxnIndexChecksum.updateAll(state.dir);
+          TxnIndexChecksum.loadSums(state.dir, state.segments, names);
+          return state;
+        },
+        state::closeFiles);
   }
 
   private void run() throws IOException {

@@ -43,13 +43,12 @@ public final class LogRetention {
   public void advanceLogStartOffset(long newStart, long highWatermark)
       throws LogOffsetOutOfRangeException, IOException {
     log.activity().touch();
-    try {
-      new Retention(state).advanceStart(newStart, highWatermark);
-    } catch (IOException e) {
-      throw status.failed("advancing the log start offset", e);
-    } catch (RuntimeException e) {
-      throw status.failUnexpectedly("advancing the log start offset", e);
-    }
+    status.change(
+        "advancing the log start offset",
+        () -> {
+          new Retention(state).advanceStart(newStart, highWatermark);
+          return true;
+        });
   }
 
   private int deleteSegments(long highWatermark, boolean byPolicy) throws IOException {
@@ -59,11 +58,9 @@ public final class LogRetention {
       return 0;
     }
     try {
-      return new Retention(state).deleteOld(highWatermark, byPolicy, status.failure() != null);
-    } catch (IOException e) {
-      throw status.failed("retention", e);
-    } catch (RuntimeException e) {
-      throw status.failUnexpectedly("retention", e);
+      return status.change(
+          "retention",
+          () -> new Retention(state).deleteOld(highWatermark, byPolicy, status.failure() != null));
     } finally {
       log.activity().trackOpenFiles();
     }

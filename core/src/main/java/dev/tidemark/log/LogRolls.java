@@ -66,13 +66,12 @@ public final class LogRolls {
     log.activity().touch();
     finishRoll();
     if (state.segments.active().size() > 0) {
-      try {
-        state.roll(state.logEndOffset);
-      } catch (IOException e) {
-        throw status.failed("roll", e);
-      } catch (RuntimeException e) {
-        throw status.failUnexpectedly("roll", e);
-      }
+      status.change(
+          "roll",
+          () -> {
+            state.roll(state.logEndOffset);
+            return true;
+          });
     }
   }
 }

@@ -24,6 +24,7 @@ import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.protocol.batch.BatchRecords;
 import dev.tidemark.protocol.batch.BatchRecords.EndMarker;
 import dev.tidemark.protocol.batch.EpochMarker;
+import dev.tidemark.shard.Failures;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -162,15 +163,14 @@ final class LogState {
   }
 
   private void index(Segment active, AbortedTxn aborted) throws IOException {
-    try {
-      active.txnIndex().markGrowing();
-      active.txnIndex().append(aborted);
-    } catch (IOException | RuntimeException e) {
-      // A failed log still serves reads, and the abort marker may become committed. Without its
-      // index entry consumers would see the aborted records, so hold back the last stable offset.
-      producers.keepUnstable(aborted);
-      throw e;
-    }
+    // A failed log still serves reads, and the abort marker may become committed. Without its
+    // index entry consumers would see the aborted records, so hold back the last stable offset.
+    Failures.runOrUndo(
+        () -> {
+          active.txnIndex().markGrowing();
+          active.txnIndex().append(aborted);
+        },
+        () -> producers.keepUnstable(aborted));
     if (background != null) {
       background.txnIndexRepair().onAborted(active, aborted);
     }

@@ -4,6 +4,7 @@ import dev.tidemark.env.Shortage;
 import dev.tidemark.log.common.AppendRejectedException;
 import dev.tidemark.log.common.CorruptLogException;
 import dev.tidemark.log.segment.SegmentMarkers;
+import dev.tidemark.shard.Failures;
 import java.io.IOException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -130,6 +131,27 @@ public final class LogStatus {
               : "The log %s rejects appends because its disk failed: %s. Free some space or repair the disk; the log is then opened again without a restart."
                   .formatted(log.id(), failure));
     }
+  }
+
+  /** A change to the log, which may refuse with an {@code E} before it has changed anything. */
+  interface Change<T, E extends Exception> {
+    T run() throws E, IOException;
+  }
+
+  /** Runs a change. An I/O error or a bug fails the log, which is then reopened from its files. */
+  <T, E extends Exception> T change(String operation, Change<T, E> change) throws E, IOException {
+    try {
+      return change.run();
+    } catch (IOException e) {
+      throw failed(operation, e);
+    } catch (RuntimeException e) {
+      throw failUnexpectedly(operation, e);
+    }
+  }
+
+  /** Runs a change to the log or its replica. A bug fails the log; I/O errors are the caller's. */
+  public <E extends Exception> void guard(String operation, Failures.Step<E> step) throws E {
+    Failures.change(step, bug -> failUnexpectedly(operation, bug));
   }
 
   /** Fails the log and returns {@code cause} for the caller to throw. */

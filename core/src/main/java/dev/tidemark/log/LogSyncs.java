@@ -48,15 +48,15 @@ public final class LogSyncs {
    */
   public FlushTask flush() throws IOException {
     try {
-      LogFlush flush = state.flushes.prepare();
-      if (flush.isEmpty()) {
-        state.flushes.finish(flush, null);
-      }
-      return new FlushTask(state.flushes, status, flush);
-    } catch (IOException e) {
-      throw status.failed("flush", e);
-    } catch (RuntimeException e) {
-      throw status.failUnexpectedly("flush", e);
+      return status.change(
+          "flush",
+          () -> {
+            LogFlush flush = state.flushes.prepare();
+            if (flush.isEmpty()) {
+              state.flushes.finish(flush, null);
+            }
+            return new FlushTask(state.flushes, status, flush);
+          });
     } finally {
       log.activity().trackOpenFiles();
     }

@@ -1,5 +1,6 @@
 package dev.tidemark.log;
 
+import dev.tidemark.shard.Failures;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -77,15 +78,17 @@ public final class LogTruncation {
     }
     boolean isDone = false;
     try {
-      step.run();
+      Failures.change(
+          step::run,
+          bug -> {
+            status.onTruncationFailed();
+            status.failUnexpectedly("truncation", bug);
+          });
       isDone = true;
     } catch (IOException e) {
       log.scrubbing().condemnIfDamaged(e);
       status.onTruncationFailed();
       throw status.failedHalfway("truncation", e);
-    } catch (RuntimeException e) {
-      status.onTruncationFailed();
-      throw status.failUnexpectedly("truncation", e);
     } finally {
       if (!isDone) { // after the failure listener, which needs the end that others rely on
         state.flushes.onTruncationFailed(lowestEndOffset);

@@ -3,6 +3,7 @@ package dev.tidemark.log;
 import dev.tidemark.env.Directory;
 import dev.tidemark.log.epoch.LeaderEpochs;
 import dev.tidemark.log.file.ReadOnlyDirectory;
+import dev.tidemark.shard.Failures;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,12 +50,12 @@ final class LogView {
    * was deleted. The caller then repeats the read on the log itself, which reports real failures.
    */
   <T> @Nullable T read(Read<T> read) {
-    try {
-      return readOrThrow(read);
-    } catch (IOException | RuntimeException e) {
-      LOG.debug("A background read of {} failed", copy.id, e);
-      return null;
-    }
+    return Failures.<@Nullable T>getOrElse(
+        () -> readOrThrow(read),
+        e -> {
+          LOG.debug("A background read of {} failed", copy.id, e);
+          return null;
+        });
   }
 
   /** Like {@link #read}, for a read that the shard cannot repeat. */

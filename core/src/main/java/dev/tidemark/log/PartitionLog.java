@@ -1,6 +1,5 @@
 package dev.tidemark.log;
 
-
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Directory;
 import dev.tidemark.log.common.AbortedTxn;
@@ -172,13 +171,7 @@ public final class PartitionLog implements AutoCloseable {
   public AppendResult append(ByteBuffer records, int leaderEpoch, AppendOrigin origin)
       throws AppendRejectedException, IOException {
     requireWritable(origin == AppendOrigin.TRANSACTION_MARKER);
-    try {
-      return appender().append(records, leaderEpoch, origin);
-    } catch (IOException e) {
-      throw status.failed("append", e);
-    } catch (RuntimeException e) {
-      throw status.failUnexpectedly("append", e);
-    }
+    return status.change("append", () -> appender().append(records, leaderEpoch, origin));
   }
 
   /** Wraps a client's batch, so that it can be validated and appended in separate steps. */
@@ -206,13 +199,7 @@ public final class PartitionLog implements AutoCloseable {
   public AppendResult append(ClientBatch validated, int leaderEpoch)
       throws AppendRejectedException, IOException {
     requireWritable(true);
-    try {
-      return appender().append(validated, leaderEpoch, true);
-    } catch (IOException e) {
-      throw status.failed("append", e);
-    } catch (RuntimeException e) {
-      throw status.failUnexpectedly("append", e);
-    }
+    return status.change("append", () -> appender().append(validated, leaderEpoch, true));
   }
 
   /**
@@ -232,13 +219,7 @@ public final class PartitionLog implements AutoCloseable {
   public AppendResult appendReplicated(ByteBuffer records, boolean mayWait)
       throws AppendRejectedException, IOException {
     requireWritable(mayWait);
-    try {
-      return appender().appendReplicated(records, mayWait);
-    } catch (IOException e) {
-      throw status.failed("append", e);
-    } catch (RuntimeException e) {
-      throw status.failUnexpectedly("append", e);
-    }
+    return status.change("append", () -> appender().appendReplicated(records, mayWait));
   }
 
   private LogAppender appender() {

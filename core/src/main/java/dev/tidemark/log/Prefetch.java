@@ -10,6 +10,7 @@ import dev.tidemark.log.segment.BatchScanner;
 import dev.tidemark.log.segment.OffsetIndex;
 import dev.tidemark.log.segment.OffsetSearch;
 import dev.tidemark.log.segment.Segment;
+import dev.tidemark.shard.Failures;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -60,12 +61,9 @@ public final class Prefetch {
   /** Creates a prefetch to which {@code reads} adds. If that throws, nothing is left to start. */
   public static Prefetch plan(int maxBytes, Consumer<Prefetch> reads) {
     Prefetch prefetch = new Prefetch(maxBytes);
-    try {
-      reads.accept(prefetch);
-    } catch (RuntimeException e) {
-      prefetch.byLogDir.values().forEach(slices -> slices.forEach(FileSlice::release));
-      throw e;
-    }
+    Failures.runOrUndo(
+        () -> reads.accept(prefetch),
+        () -> prefetch.byLogDir.values().forEach(slices -> slices.forEach(FileSlice::release)));
     return prefetch;
   }
 

@@ -3,6 +3,7 @@ package dev.tidemark.log;
 import dev.tidemark.env.Background;
 import dev.tidemark.env.Reply;
 import dev.tidemark.log.common.TimestampedOffset;
+import dev.tidemark.shard.Failures;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -47,14 +48,7 @@ public final class TimestampSearch {
                   }
                 },
                 failure -> onOutdated.run())
-            .via(
-                callback -> {
-                  try {
-                    callback.run();
-                  } catch (RuntimeException e) {
-                    onFailure.accept(e);
-                  }
-                }));
+            .via(callback -> Failures.contain(callback, onFailure::accept)));
   }
 
   private record Result(@Nullable TimestampedOffset found) {}

@@ -76,13 +76,11 @@ final class TxnIndexRepair {
       onFailed(rebuild, failure);
     } else {
       try {
-        rebuild.swapIn();
+        log.status().guard("reindexing", rebuild::swapIn);
         failures = 0;
         LOG.warn("Rebuilt the missing or damaged transaction index of {}", rebuild.segment.path());
       } catch (IOException e) {
         onFailed(rebuild, e);
-      } catch (RuntimeException e) {
-        throw log.status().failUnexpectedly("reindexing", e);
       }
     }
     start();

@@ -9,6 +9,7 @@ import dev.tidemark.log.LogSummary;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.common.CorruptLogException;
 import dev.tidemark.log.manifest.ManifestFile;
+import dev.tidemark.shard.Failures;
 import dev.tidemark.shard.Join;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -166,40 +167,40 @@ public final class LogOpener {
   }
 
   private static Opened open(PendingOpen pending, Clock clock) {
+    return Failures.getOrElse(
+        () -> openOrThrow(pending, clock), e -> new Opened(pending.assigned(), null, e));
+  }
+
+  private static Opened openOrThrow(PendingOpen pending, Clock clock) throws IOException {
     AssignedLog assigned = pending.assigned();
-    try {
-      LogSummary summary = pending.summary();
-      List<String> names = summary == null ? List.of() : pending.directory().list();
-      if (summary != null && summary.matchesFiles(pending.directory(), names)) {
-        Opened resumed =
-            resume(
-                assigned, pending.directory(), summary, pending.options().cleanShutdown(), clock);
-        if (resumed.log() != null) {
-          resumed.log().manifest().loadFrom(names); // so that the shard need not
-          resumed.log().files().markSegments(names);
-          syncIfRequired(resumed.log(), pending.syncedByReplay());
-        }
-        return resumed;
+    LogSummary summary = pending.summary();
+    List<String> names = summary == null ? List.of() : pending.directory().list();
+    if (summary != null && summary.matchesFiles(pending.directory(), names)) {
+      Opened resumed =
+          resume(assigned, pending.directory(), summary, pending.options().cleanShutdown(), clock);
+      if (resumed.log() != null) {
+        resumed.log().manifest().loadFrom(names); // so that the shard need not
+        resumed.log().files().markSegments(names);
+        syncIfRequired(resumed.log(), pending.syncedByReplay());
       }
-      if (summary != null && pending.options().cleanShutdown()) {
-        summary.markSegmentsIn(assigned.id(), pending.directory());
-      }
-      // An expected end shows that a sync may have failed. The kernel retries the affected pages
-      // only if
-      // they are written again.
-      boolean hadFailed = ManifestFile.read(pending.directory()).expectedEndOffset() > 0;
-      PartitionLog log =
-          openChecked(
-              assigned,
-              pending.directory(),
-              hadFailed ? pending.options().withRewrite() : pending.options(),
-              pending.syncedByReplay(),
-              clock);
-      updateExpectedEnd(log, pending);
-      return new Opened(assigned, log, null);
-    } catch (IOException | RuntimeException e) {
-      return new Opened(assigned, null, e);
+      return resumed;
     }
+    if (summary != null && pending.options().cleanShutdown()) {
+      summary.markSegmentsIn(assigned.id(), pending.directory());
+    }
+    // An expected end shows that a sync may have failed. The kernel retries the affected pages
+    // only if
+    // they are written again.
+    boolean hadFailed = ManifestFile.read(pending.directory()).expectedEndOffset() > 0;
+    PartitionLog log =
+        openChecked(
+            assigned,
+            pending.directory(),
+            hadFailed ? pending.options().withRewrite() : pending.options(),
+            pending.syncedByReplay(),
+            clock);
+    updateExpectedEnd(log, pending);
+    return new Opened(assigned, log, null);
   }
 
   /** Records the expected end of a log that is shorter, until the replica is admitted. */

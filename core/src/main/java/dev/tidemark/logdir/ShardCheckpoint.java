@@ -5,6 +5,7 @@ import dev.tidemark.env.Reply;
 import dev.tidemark.log.LogSummary;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.common.LogId;
+import dev.tidemark.shard.Failures;
 import dev.tidemark.shard.ShardPlacement.Share;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -164,22 +165,11 @@ public final class ShardCheckpoint {
 
   /** A bug in one log's truncation must not leave the directory's other logs waiting. */
   private void complete(List<Lowering> batch, @Nullable Throwable failure) {
-    RuntimeException thrown = null;
-    for (Lowering lowering : batch) {
-      try {
-        lowering.done().accept(failure);
-      } catch (RuntimeException e) {
-        if (thrown == null) {
-          thrown = e;
-        } else {
-          thrown.addSuppressed(e);
-        }
-      }
-    }
-    inFlight = Map.of();
-    lowerNext();
-    if (thrown != null) {
-      throw thrown;
+    try {
+      Failures.notifyEach(batch, lowering -> lowering.done().accept(failure));
+    } finally {
+      inFlight = Map.of();
+      lowerNext();
     }
   }
 

@@ -324,11 +324,7 @@ final class FollowerTruncation {
       end();
       return;
     }
-    try {
-      lower(pending);
-    } catch (RuntimeException e) { // or the truncation would never end
-      throw follower.log().status().failUnexpectedly("truncation", e);
-    }
+    follower.log().status().guard("truncation", () -> lower(pending));
   }
 
   private void lower(Pending pending) {

@@ -15,6 +15,7 @@ import dev.tidemark.replica.isr.ReplicaProgress;
 import dev.tidemark.replica.losttail.ElectionLoss;
 import dev.tidemark.replica.losttail.SeenLeader;
 import dev.tidemark.replica.stats.LeaderStatus;
+import dev.tidemark.shard.Failures;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -320,19 +321,19 @@ public final class PartitionLeader extends PartitionReplica {
   }
 
   private AppendResult onAppended(long endBefore, AppendResult result, int bytes) {
-    try {
-      if (!result.duplicate()) {
-        isrState.onLeaderAppend(endBefore);
-        countAppended(result.lastOffset() - result.baseOffset() + 1, bytes);
-        meters.onAppended(endBefore, bytes);
-      }
-      syncIfDue();
-      advanceHighWatermark();
-      observers.onLogEnd(this);
-      return result;
-    } catch (RuntimeException e) {
-      throw log().status().failUnexpectedly("append", e);
-    }
+    return Failures.changeAndGet(
+        () -> {
+          if (!result.duplicate()) {
+            isrState.onLeaderAppend(endBefore);
+            countAppended(result.lastOffset() - result.baseOffset() + 1, bytes);
+            meters.onAppended(endBefore, bytes);
+          }
+          syncIfDue();
+          advanceHighWatermark();
+          observers.onLogEnd(this);
+          return result;
+        },
+        e -> log().status().failUnexpectedly("append", e));
   }
 
   /**
@@ -344,11 +345,10 @@ public final class PartitionLeader extends PartitionReplica {
       throws LogOffsetOutOfRangeException, IOException {
 
     log().retention().advanceLogStartOffset(newStartOffset, highWatermark());
-    try {
-      logStart.onDeleted(() -> observers.onLowWatermark(this));
-    } catch (RuntimeException e) {
-      throw log().status().failUnexpectedly("moving the log start", e);
-    }
+    log()
+        .status()
+        .guard(
+            "moving the log start", () -> logStart.onDeleted(() -> observers.onLowWatermark(this)));
   }
 
   public LeaderCompaction compaction() {
@@ -414,12 +414,14 @@ public final class PartitionLeader extends PartitionReplica {
         log().logEndOffset(),
         acknowledgement);
     if (!waitingForForcedSync.isEmpty()) {
-      try {
-        log().syncs().expectSyncs();
-        startSync();
-      } catch (RuntimeException e) {
-        throw log().status().failUnexpectedly("sync", e);
-      }
+      log()
+          .status()
+          .guard(
+              "sync",
+              () -> {
+                log().syncs().expectSyncs();
+                startSync();
+              });
     }
   }
 
@@ -551,22 +553,26 @@ public final class PartitionLeader extends PartitionReplica {
       return;
     }
     try {
-      EpochEnd diverging = Divergence.of(this, fetch);
-      if (loss != null) {
-        loss.onFetch(fetch.replicaId(), fetch.fetchOffset(), diverging);
-      }
-      if (diverging == null && !compaction().mustStartOver(fetch)) {
-        updateFollower(follower, fetch);
-      } else {
-        follower.onMismatch();
-      }
+      log()
+          .status()
+          .guard(
+              "a follower's Fetch",
+              () -> {
+                EpochEnd diverging = Divergence.of(this, fetch);
+                if (loss != null) {
+                  loss.onFetch(fetch.replicaId(), fetch.fetchOffset(), diverging);
+                }
+                if (diverging == null && !compaction().mustStartOver(fetch)) {
+                  updateFollower(follower, fetch);
+                } else {
+                  follower.onMismatch();
+                }
+              });
     } catch (LogOffsetOutOfRangeException e) {
       follower.onMismatch(); // the read for this request reports the error
       if (loss != null && fetch.fetchOffset() < log().logStartOffset()) {
         loss.onFetch(fetch.replicaId(), fetch.fetchOffset(), reads().divergingOutside(fetch));
       }
-    } catch (RuntimeException e) {
-      throw log().status().failUnexpectedly("a follower's Fetch", e);
     }
   }
 

@@ -85,11 +85,10 @@ public final class FollowerCalls {
         id,
         offset);
     try {
-      follower.discardFrom(offset);
+      // The request's handler would hide a truncation that never ends.
+      follower.log().status().guard("truncation", () -> follower.discardFrom(offset));
     } catch (IOException e) {
       LOG.error("[Partition {}] Cannot truncate to {}: {}", id, offset, e.getMessage());
-    } catch (RuntimeException e) { // the request's handler would hide a truncation that never ends
-      throw follower.log().status().failUnexpectedly("truncation", e);
     }
   }
 }

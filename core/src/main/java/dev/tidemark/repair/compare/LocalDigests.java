@@ -9,6 +9,7 @@ import dev.tidemark.log.RangeDigest;
 import dev.tidemark.log.common.LogId;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
+import dev.tidemark.shard.Failures;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -68,12 +69,8 @@ final class LocalDigests {
     } else if (result.isPresent()) {
       finish(key, result.get());
     } else {
-      try {
-        step(key, scan);
-      } catch (RuntimeException e) {
-        abandon(key); // or later requests for the range would wait for this scan
-        throw e;
-      }
+      // Later requests for the range must not wait for a scan that has not started.
+      Failures.runOrUndo(() -> step(key, scan), () -> abandon(key));
     }
   }
 

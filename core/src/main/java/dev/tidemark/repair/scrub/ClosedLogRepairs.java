@@ -8,6 +8,7 @@ import dev.tidemark.log.ClosedLogScan;
 import dev.tidemark.log.check.Damage;
 import dev.tidemark.log.check.RangeScan;
 import dev.tidemark.log.common.LogId;
+import dev.tidemark.shard.Failures;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -184,12 +185,7 @@ public final class ClosedLogRepairs {
 
     /** A step that a bug keeps from starting must not block this replica and all later ones. */
     private void orFinish(Runnable submission) {
-      try {
-        submission.run();
-      } catch (RuntimeException e) {
-        finish();
-        throw e;
-      }
+      Failures.runOrUndo(submission::run, this::finish);
     }
 
     private void finish() {
