@@ -100,6 +100,14 @@ public sealed interface LogEdit {
     }
   }
 
+  /** The replica loses its vote on these records, and regains it on all others. */
+  record SetCopied(ReplicaManifest.Copied copied) implements LogEdit {
+    @Override
+    public ReplicaManifest applyTo(ReplicaManifest old) {
+      return old.withCopied(copied);
+    }
+  }
+
   /** An empty log starts to copy another. */
   record StartCopy(CompactionState source, long nowMs) implements LogEdit {
     @Override

@@ -67,10 +67,12 @@ public final class ManifestFile {
             IntStream.range(0, file.get())
                 .mapToObj(i -> new PassTimes.Pass(file.getLong(), file.getLong()))
                 .toList()),
+        new ReplicaManifest.Copied(file.getLong(), file.getInt()),
         file.get() != 0);
   }
 
-  static void write(Directory partition, ReplicaManifest manifest) throws IOException {
+  /** Only a {@link LogEditor} may call this while the log is open. */
+  public static void write(Directory partition, ReplicaManifest manifest) throws IOException {
     ByteBuffer file = ByteBuffer.allocate(MAX_BYTES).put(VERSION);
     file.putLong(manifest.logStartOffset()).putLong(manifest.expectedEndOffset());
     file.putLong(manifest.evicted().offset()).putInt(manifest.evicted().leaderEpoch());
@@ -81,6 +83,7 @@ public final class ManifestFile {
         .passes()
         .passes()
         .forEach(pass -> file.putLong(pass.endOffset()).putLong(pass.wallMs()));
+    file.putLong(manifest.copied().endOffset()).putInt(manifest.copied().sourceId());
     file.put((byte) (manifest.isRebuilt() ? 1 : 0));
     file.putInt(crc(file, file.position()));
     partition.writeAtomically(NAME, Arrays.copyOf(file.array(), file.position()));

@@ -77,6 +77,7 @@ class ManifestFileTest {
                 CompactionState.unmarked(100),
                 new PurgeMark(7, -99),
                 PassTimes.NONE,
+                ReplicaManifest.Copied.NONE,
                 false));
   }
 
