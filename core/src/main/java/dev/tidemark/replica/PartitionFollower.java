@@ -8,6 +8,7 @@ import dev.tidemark.log.common.AppendResult;
 import dev.tidemark.log.common.LogOffsetOutOfRangeException;
 import dev.tidemark.log.common.SegmentRollingException;
 import dev.tidemark.log.epoch.EpochEnd;
+import dev.tidemark.log.manifest.ReplicaManifest.Copied;
 import dev.tidemark.replica.losttail.SeenLeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -393,7 +394,7 @@ public final class PartitionFollower extends PartitionReplica {
     deleteAllIfBelow(leaderStart);
 
     try {
-      if (hasRecords && !append(requireNonNull(records))) {
+      if (hasRecords && !append(requireNonNull(records), response.highWatermark())) {
         return log().failure() == null ? FollowerStep.BACK_OFF : step();
       }
     } catch (SegmentRollingException e) {
@@ -429,13 +430,22 @@ public final class PartitionFollower extends PartitionReplica {
     stepListener.run();
   }
 
-  private boolean append(ByteBuffer records) throws SegmentRollingException, IOException {
+  private boolean append(ByteBuffer records, long committedEndOffset)
+      throws SegmentRollingException, IOException {
     int bytes = records.remaining();
+    boolean wasEmpty = log().sizeInBytes() == 0;
     try {
       // After its single fetch, a held follower would ignore the response that has waited.
       AppendResult result = log().appendReplicated(records, hold == FetchHold.NONE);
       if (result.lastOffset() >= 0) {
         countAppended(result.lastOffset() - result.baseOffset() + 1, bytes);
+        if (wasEmpty
+            && result.baseOffset() < committedEndOffset
+            && !context().repairs().isElectable(log().id())) {
+          marks().setCopied(new Copied(committedEndOffset, leaderId));
+        } else if (result.baseOffset() < marks().copied().endOffset()) {
+          marks().setCopied(marks().copied().plus(result.baseOffset(), leaderId));
+        }
       }
       syncIfDue();
       return true;

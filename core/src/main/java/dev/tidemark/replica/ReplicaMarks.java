@@ -1,7 +1,9 @@
 package dev.tidemark.replica;
 
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.manifest.LogEdit;
 import dev.tidemark.log.manifest.PurgeMark;
+import dev.tidemark.log.manifest.ReplicaManifest.Copied;
 import java.io.IOException;
 
 /**
@@ -42,6 +44,26 @@ public final class ReplicaMarks {
   /** The offset below which the log was found to match another replica's log. */
   public long verifiedOffset() {
     return Math.max(verifiedOffset, expectedStartOffset());
+  }
+
+  /** The part of the log that is an unconfirmed copy of another. */
+  public Copied copied() {
+    Copied copied = log.manifest().loaded().copied();
+    return copied.endOffset() > log.logStartOffset() ? copied : Copied.NONE;
+  }
+
+  /** All replicas were found to match below the offset, which confirms a copy that ends there. */
+  public void onAllMatchBelow(long offset) {
+    if (copied().endOffset() > 0 && copied().endOffset() <= offset) {
+      setCopied(Copied.NONE);
+    }
+  }
+
+  /** Stores {@link #copied} in the background. The manifest must have been read. */
+  void setCopied(Copied copied) {
+    if (log.manifest().apply(new LogEdit.SetCopied(copied))) {
+      log.saveManifest();
+    }
   }
 
   /** The log start offset, or where the log should start if its first segments have vanished. */

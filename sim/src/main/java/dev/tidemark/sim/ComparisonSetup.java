@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import dev.tidemark.log.manifest.LogEdit;
+import dev.tidemark.log.manifest.ReplicaManifest.Copied;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.protocol.batch.StoredRecords;
 import dev.tidemark.replica.PartitionReplica;
@@ -28,6 +30,7 @@ final class ComparisonSetup {
   private static final int PERCENT_FREQUENT = 70;
   private static final int PERCENT_FORGED = 50;
   private static final int MAX_INTERVAL_MS = 5_000;
+  private static final int MAX_TIE_SECONDS = 5;
   private static final int FULL_PASS_MS = 15_000;
   private static final int MAX_FORGERY_PAUSE_MS = 20_000;
 
@@ -37,6 +40,7 @@ final class ComparisonSetup {
   private final boolean isFrequent;
   private @Nullable String forgedTopic;
   private boolean isQuiesced;
+  private boolean breaksTies;
 
   ComparisonSetup(SimulatedCluster cluster, ClusterChecks checks, boolean drawsNothing) {
     this.cluster = cluster;
@@ -93,11 +97,37 @@ final class ComparisonSetup {
     }
     int offset = randomness.nextInt((int) endOffset);
     checks.expectForgery(replica.log().id(), offset);
+    if (!breaksTies) {
+      breaksTies = true;
+      breakTies(topic, 0);
+    }
     try {
       return Forgery.forge(node, replica.log().id().dirName(), offset);
     } catch (IOException e) {
       return true; // a partial write leaves damage for the scrubber to find
     }
+  }
+
+  /**
+   * A forgery and another fault's copy can leave one original on each side, which only an operator
+   * can decide. This stands in for one who trusts the copy.
+   */
+  private void breakTies(String topic, int disputedSeconds) {
+    boolean isDisputed = false;
+    for (ClusterNode node : cluster.brokers()) {
+      NodeInsight insight = node.insight();
+      PartitionReplica replica = insight == null ? null : insight.replica(topic, 0);
+      if (replica != null) {
+        isDisputed |= replica.marks().differs();
+        if (disputedSeconds >= MAX_TIE_SECONDS && replica.marks().copied().endOffset() > 0) {
+          replica.log().manifest().apply(new LogEdit.SetCopied(Copied.NONE));
+        }
+      }
+    }
+    int seconds = isDisputed ? disputedSeconds + 1 : 0;
+    var unused =
+        cluster.scheduler.after(
+            1_000_000_000L, "faults", "break ties", () -> breakTies(topic, seconds));
   }
 
   void quiesce() {

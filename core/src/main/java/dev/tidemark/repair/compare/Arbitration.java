@@ -11,11 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 
 /**
  * Resolves a difference between a leader and a follower by comparing both with the other replicas.
- * A side needs more than half of all replicas to win, unless the other contradicts itself; replicas
- * that are down or behind support neither side. Runs once, on the leader's shard.
+ * A side needs more than half of the {@link Tally} to win, unless the other contradicts itself;
+ * replicas that are down or behind support neither side. Runs once, on the leader's shard.
  */
 final class Arbitration {
   enum Loser {
@@ -33,6 +34,7 @@ final class Arbitration {
       Loser loser,
       List<FollowerProof> withLeader,
       List<FollowerProof> withFollower,
+      Tally tally,
       boolean hasAllVotes) {}
 
   private final PartitionLeader leader;
@@ -71,7 +73,9 @@ final class Arbitration {
     FollowerProof voter = remainingVoters.poll();
     if (voter == null) {
       int votes = 1 + withLeader.size() + withFollower.size() + withNeither;
-      callback.accept(new Verdict(loser(), withLeader, withFollower, votes == replicas));
+      Tally tally = tally();
+      callback.accept(
+          new Verdict(loser(tally), withLeader, withFollower, tally, votes == replicas));
     } else if (!voter.isComparable()
         || (difference.query().kind() == DigestQuery.Kind.RECORDS
             && !lanes.apply(voter.brokerId()).comparesRecords())
@@ -164,7 +168,33 @@ final class Arbitration {
   private void digest(FollowerProof replica, DigestQuery query, PeerLane.Callback onDigests) {
     lanes
         .apply(replica.brokerId())
-        .call(leader, new PeerCall.Digest(query), leader.log().sizeInBytes(), onDigests);
+        .call(
+            leader,
+            new PeerCall.Digest(query),
+            leader.log().sizeInBytes(),
+            (own, reply) -> {
+              if (reply.hasArrived()) {
+                replica.setCopied(reply.copied());
+              }
+              onDigests.onReply(own, reply);
+            });
+  }
+
+  private Tally tally() {
+    if (difference.reply().digest().isInconsistent()) {
+      // The evidence is against the follower, so the others need not be independent.
+      return new Tally(withLeader.size() + 1, withFollower.size(), replicas);
+    }
+    Tally.Replica own = new Tally.Replica(leader.brokerId(), leader.marks().copied());
+    return Tally.of(
+        Stream.concat(Stream.of(own), replicasOf(withLeader)).toList(),
+        replicasOf(withFollower).toList(),
+        difference.offset(),
+        replicas);
+  }
+
+  private static Stream<Tally.Replica> replicasOf(List<FollowerProof> side) {
+    return side.stream().map(one -> new Tally.Replica(one.brokerId(), one.copied()));
   }
 
   /**
@@ -172,16 +202,16 @@ final class Arbitration {
    * one, even with a majority, since the same file may be missing on several brokers. Such a
    * follower withdraws in any case, but only a majority makes it truncate.
    */
-  private Loser loser() {
+  private Loser loser(Tally tally) {
     boolean isLeaderWrong = difference.own().isInconsistent();
     boolean isFollowerWrong = difference.reply().digest().isInconsistent();
     if (isLeaderWrong && !isFollowerWrong) {
       return Loser.LEADER;
     }
-    if (2 * (withLeader.size() + 1) > replicas) {
+    if (tally.isMajority(tally.forLeader())) {
       return Loser.FOLLOWER;
     }
-    return 2 * withFollower.size() > replicas && (isLeaderWrong || !isFollowerWrong)
+    return tally.isMajority(tally.forFollower()) && (isLeaderWrong || !isFollowerWrong)
         ? Loser.LEADER
         : Loser.UNDECIDED;
   }

@@ -7,6 +7,7 @@ import dev.tidemark.log.DigestQuery;
 import dev.tidemark.log.RangeDigest;
 import dev.tidemark.log.RangeDigest.Status;
 import dev.tidemark.log.common.LogId;
+import dev.tidemark.log.manifest.ReplicaManifest.Copied;
 import dev.tidemark.protocol.field.PrivateField;
 import dev.tidemark.protocol.field.PrivateName;
 import dev.tidemark.replica.MatchedRange;
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries {@link PeerCall}s and their replies in a tagged field of DescribeLogDirs, which earlier
- * releases skip. Numbers are big-endian, in the order of the records' components.
+ * releases skip. Numbers are big-endian, in the order of the records' components. The {@code
+ * copied} of all replies follow the last one, where release 0.2.0 ignores them.
  */
 public final class CompareField {
   /** The client id suffix of the connections that carry these requests. */
@@ -35,11 +37,12 @@ public final class CompareField {
   static final int MAX_CALLS = 512;
 
   private static final int MAX_CALL_BYTES = 80;
-  private static final int FIXED_REPLY_BYTES = 42;
+  private static final int FIXED_REPLY_BYTES = 54;
   private static final byte DIGEST = 0;
   private static final byte CONFIRM = 1;
   private static final byte DIFFERS = 2;
   private static final byte DISCARD = 3;
+  private static final byte CONFIRM_COPY = 4;
 
   /** The calls of one request, and the leader that sent it. */
   record Calls(int leaderId, List<PeerCall> calls) {}
@@ -79,6 +82,8 @@ public final class CompareField {
       to.put(DIFFERS).putLong(differs.offset()).put((byte) (differs.withdraws() ? 1 : 0));
     } else if (operation instanceof PeerCall.Discard discard) {
       to.put(DISCARD).putLong(discard.offset()).putInt(discard.generation());
+    } else if (operation instanceof PeerCall.ConfirmCopy copy) {
+      to.put(CONFIRM_COPY).putLong(copy.endOffset());
     }
   }
 
@@ -119,6 +124,7 @@ public final class CompareField {
               new MatchedRange(offset(from), offset(from), offset(from), offset(from)));
       case DIFFERS -> new PeerCall.Differs(offset(from), from.get() != 0);
       case DISCARD -> new PeerCall.Discard(offset(from), from.getInt());
+      case CONFIRM_COPY -> new PeerCall.ConfirmCopy(offset(from));
       default -> throw new IllegalArgumentException("unknown operation");
     };
   }
@@ -160,6 +166,8 @@ public final class CompareField {
       field.putLong(digest.bytesRead()).putLong(reply.verifiedOffset()).putInt(reply.generation());
       field.put((byte) (reply.differs() ? 1 : 0));
     }
+    replies.forEach(
+        reply -> field.putLong(reply.copied().endOffset()).putInt(reply.copied().sourceId()));
     return with(new DescribeLogDirsResponseData(), field);
   }
 
@@ -174,7 +182,12 @@ public final class CompareField {
           count, PeerCall.Result.none(isSkipped ? Status.UNSUPPORTED : Status.UNAVAILABLE));
     }
     try {
-      return Stream.generate(() -> reply(field)).limit(count).toList();
+      List<PeerCall.Result> replies = Stream.generate(() -> reply(field)).limit(count).toList();
+      return field.hasRemaining()
+          ? replies.stream()
+              .map(one -> one.withCopied(new Copied(field.getLong(), field.getInt())))
+              .toList()
+          : replies;
     } catch (BufferUnderflowException | IllegalArgumentException e) {
       return Collections.nCopies(count, PeerCall.Result.none(Status.UNAVAILABLE));
     }
@@ -193,7 +206,7 @@ public final class CompareField {
             from.get() != 0,
             from.get() != 0,
             from.getLong());
-    return new PeerCall.Result(digest, from.getLong(), from.getInt(), from.get() != 0);
+    return new PeerCall.Result(digest, from.getLong(), from.getInt(), from.get() != 0, Copied.NONE);
   }
 
   private static <T extends ApiMessage> T with(T message, ByteBuffer field) {

@@ -288,6 +288,7 @@ final class Comparison {
           } else if (own.status() == Status.OK && theirs.status() == Status.OK) {
             attempts = 0;
             isKnownToDiffer = reply.differs();
+            follower.setCopied(reply.copied());
 
             onDigests.onReply(own, reply);
           } else if (own.status() != Status.OK) {

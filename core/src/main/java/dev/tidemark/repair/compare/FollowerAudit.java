@@ -74,6 +74,9 @@ final class FollowerAudit {
 
     void onMarksChanged(LogId id);
 
+    /** A full pass has found no difference and skipped nothing. */
+    void onWholeLogMatched(PartitionLeader leader);
+
     void onEnded(FollowerProof follower, Purpose purpose);
   }
 
@@ -172,6 +175,9 @@ final class FollowerAudit {
                 onMatch(
                     new MatchedRange(
                         startOffset, match.startOffset(), endOffset, verifies ? stableOffset : 0));
+                if (purpose == Purpose.FULL && match.isComplete()) {
+                  owner.onWholeLogMatched(leader);
+                }
               } else if (outcome instanceof Comparison.Difference difference) {
                 onDifference(difference);
               } else if (outcome instanceof Comparison.Failure failure) {
@@ -235,7 +241,7 @@ final class FollowerAudit {
     owner
         .differences()
         .put(id, follower.brokerId(), offset, hasMajority ? State.REPAIRING : State.NO_MAJORITY);
-    if (hasMajority && !mayBeElectable(follower) && haveCopies(verdict.withLeader())) {
+    if (hasMajority && !mayBeElectable(follower) && haveCopies(verdict)) {
       discard(new PeerCall.Discard(offset, difference.reply().generation()));
     } else {
       call(follower, new PeerCall.Differs(offset, true), reply -> retry(this::start));
@@ -247,17 +253,17 @@ final class FollowerAudit {
    * far behind, and the leader would then have the only copy. Call once the follower is not
    * electable, since later commits do not rely on it.
    */
-  private boolean haveCopies(List<FollowerProof> withLeader) {
+  private boolean haveCopies(Arbitration.Verdict verdict) {
     if (reliedOnEndOffset < 0) {
       reliedOnEndOffset =
           Math.min(
               leader.followerEndOffset(follower.brokerId()), Comparison.committedEndOffset(leader));
     }
     long copies =
-        withLeader.stream()
+        verdict.withLeader().stream()
             .filter(voter -> leader.followerEndOffset(voter.brokerId()) >= reliedOnEndOffset)
             .count();
-    return 2 * (copies + 1) > leader.followerProofs().size() + 1;
+    return verdict.tally().isMajority(copies + 1);
   }
 
   /**

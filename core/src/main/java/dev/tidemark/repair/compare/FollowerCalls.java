@@ -53,13 +53,16 @@ public final class FollowerCalls {
 
   private static PeerCall.Result reply(PartitionFollower follower, RangeDigest digest) {
     ReplicaMarks marks = follower.marks();
-    return new PeerCall.Result(digest, marks.verifiedOffset(), marks.generation(), marks.differs());
+    return new PeerCall.Result(
+        digest, marks.verifiedOffset(), marks.generation(), marks.differs(), marks.copied());
   }
 
   private void apply(PartitionFollower follower, PeerCall.Operation operation) {
     ReplicaMarks marks = follower.marks();
     if (operation instanceof PeerCall.Confirm confirm) {
       marks.onMatch(confirm.range());
+    } else if (operation instanceof PeerCall.ConfirmCopy copy) {
+      marks.onAllMatchBelow(copy.endOffset());
     } else if (operation instanceof PeerCall.Differs differs) {
       marks.onDifference(differs.offset());
       if (differs.withdraws()) {

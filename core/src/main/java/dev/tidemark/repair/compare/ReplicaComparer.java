@@ -58,6 +58,7 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
   private final long fullBytesPerSecond;
   private final Map<LaneKey, PeerLane> lanes = new LinkedHashMap<>();
   private final Set<AuditKey> running = new HashSet<>();
+  private final Set<PartitionLeader> confirming = new HashSet<>();
   private final FollowerAudit.Owner owner = new AuditOwner();
   private Timers.@Nullable Timer timer;
   private boolean isStopped;
@@ -287,6 +288,13 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
     @Override
     public void onMarksChanged(LogId id) {
       partitions.markChanged(id);
+    }
+
+    @Override
+    public void onWholeLogMatched(PartitionLeader leader) {
+      if (confirming.add(leader)) {
+        new CopyConfirmation(this, leader, () -> confirming.remove(leader)).compareNext();
+      }
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.tidemark.replica.isr;
 
+import dev.tidemark.log.manifest.ReplicaManifest.Copied;
+
 /**
  * What a leader knows about whether one follower's log matches its own. This knowledge is discarded
  * when the leader epoch ends, and when the follower restarts or truncates. Owned by the leader's
@@ -20,6 +22,7 @@ public final class FollowerProof {
   private long verifiedOffset = FollowerFetch.NOT_COMPARABLE;
   private long fullPassDueMs = Long.MIN_VALUE;
   private long differenceOffset;
+  private Copied copied = Copied.NONE;
   private long cleanersSkippedUntilMs = Long.MIN_VALUE;
   private long compactionHeldUntilMs = Long.MIN_VALUE;
   private boolean awaitsDiscard;
@@ -39,6 +42,15 @@ public final class FollowerProof {
    */
   public boolean isComparable() {
     return verifiedOffset >= 0;
+  }
+
+  /** The part of the follower's log that is an unconfirmed copy, as of its last digest. */
+  public Copied copied() {
+    return copied;
+  }
+
+  public void setCopied(Copied reported) {
+    copied = reported;
   }
 
   /** Records the verified offset that the follower reported. */
