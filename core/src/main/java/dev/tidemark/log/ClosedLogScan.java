@@ -6,6 +6,8 @@ import dev.tidemark.env.LogFile;
 import dev.tidemark.log.check.Damage;
 import dev.tidemark.log.check.RangeCheck;
 import dev.tidemark.log.check.RangeScan;
+import dev.tidemark.log.check.SegmentRange;
+import dev.tidemark.log.check.SegmentReplacement;
 import dev.tidemark.log.common.LogId;
 import dev.tidemark.log.epoch.LeaderEpochs;
 import dev.tidemark.log.file.FileNames;
@@ -16,6 +18,7 @@ import dev.tidemark.log.segment.StoredBatchRules;
 import dev.tidemark.protocol.batch.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -38,6 +41,8 @@ public final class ClosedLogScan {
   private final Directory dir;
   private final StoredBatchRules rules;
   private final NavigableSet<Long> remaining = new TreeSet<>();
+  private final long activeBaseOffset;
+  private final List<SegmentRange> lost;
   private SegmentView segment;
   private int position;
   private long nextOffset;
@@ -53,11 +58,31 @@ public final class ClosedLogScan {
     this.rules = new StoredBatchRules(epochs == null ? new LeaderEpochs() : epochs, 0);
     this.segment = new SegmentView(dir, Long.MAX_VALUE, Long.MAX_VALUE, 0, ByteBuffer.allocate(0));
     if (epochs != null) {
-      dir.list().stream()
-          .map(name -> FileNames.offsetIn(name, FileNames.LOG))
-          .filter(baseOffset -> baseOffset >= 0)
-          .forEach(remaining::add);
+      remaining.addAll(SegmentRange.baseOffsetsIn(dir.list()));
     }
+    this.activeBaseOffset = remaining.isEmpty() ? -1 : remaining.last();
+    this.lost = epochs == null ? List.of() : SegmentRange.lostIn(dir);
+  }
+
+  /** The sealed segments that are missing or too short. Does not block. */
+  public List<SegmentRange> lostSegments() {
+    return lost;
+  }
+
+  /**
+   * Ends the scan of the last step's segment and returns it, unless it is the active one. Does not
+   * block.
+   */
+  public @Nullable SegmentRange leaveSealedSegment() {
+    if (segment.baseOffset() == activeBaseOffset) {
+      return null;
+    }
+    position = segment.size();
+    return new SegmentRange(segment.baseOffset(), segment.endOffset(), segment.size());
+  }
+
+  public SegmentReplacement startReplacing(SegmentRange range, long nowMs) throws IOException {
+    return new SegmentReplacement(dir, range, rules.epochs(), nowMs);
   }
 
   /** Does not block. */

@@ -4,10 +4,12 @@ import dev.tidemark.env.Background;
 import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.env.Reply;
+import dev.tidemark.log.check.BatchSource;
 import dev.tidemark.log.check.Damage;
 import dev.tidemark.log.check.RangeScan;
 import dev.tidemark.log.common.CorruptLogException;
 import dev.tidemark.log.epoch.LeaderEpochs;
+import dev.tidemark.log.manifest.ReplicaManifest;
 import dev.tidemark.log.segment.Segment;
 import dev.tidemark.log.segment.SegmentMarkers;
 import dev.tidemark.log.segment.SegmentView;
@@ -15,6 +17,7 @@ import dev.tidemark.log.segment.StoredBatchRules;
 import dev.tidemark.protocol.batch.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * The part of scrubbing that runs on the log's shard. It reads no file and does not activate an
@@ -58,6 +61,15 @@ public final class Scrubbing {
             segment.unwrittenIndexEntries()),
         from,
         Math.min(endOffset, state.logEndOffset));
+  }
+
+  /**
+   * Describes the batches of a scan that is planned in this event, for as long as it is current.
+   */
+  public BatchSource source() {
+    ReplicaManifest manifest = state.manifest.loaded();
+    return new BatchSource(
+        List.copyOf(state.epochs.starts()), manifest.compaction(), manifest.purged());
   }
 
   /** False if the scanned bytes may have been truncated, compacted or deleted since the plan. */
@@ -158,7 +170,8 @@ public final class Scrubbing {
   }
 
   /**
-   * Fails the log in such a way that it is copied again from its leader instead of being reopened.
+   * Fails the log in such a way that its damaged segments, or else all, are copied again from its
+   * leader.
    */
   public void condemn(Damage damage) {
     status.condemn("it is damaged at " + damage);

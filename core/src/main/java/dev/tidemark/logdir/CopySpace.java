@@ -32,10 +32,6 @@ public final class CopySpace {
     return List.copyOf(waiting.values());
   }
 
-  private synchronized long claimedBytes() {
-    return claimedBytes;
-  }
-
   /** The size of a partition's segments here, as far as damage lets it be read. Blocks. */
   public long segmentBytes(LogId id) {
     Directory partition = directory.directory(id.dirName());
@@ -69,15 +65,22 @@ public final class CopySpace {
      */
     public boolean tryAcquire(LogId id, long copyBytes, long spareBytes) throws IOException {
       // Read before the free space, so that bytes written in between count twice and not never.
-      long neededBytes = claimedBytes() + copyBytes + spareBytes + LogDirProbe.MIN_FREE_BYTES;
+      long neededBytes = claimedByOthers() + copyBytes + spareBytes + LogDirProbe.MIN_FREE_BYTES;
       if (neededBytes <= directory.usableBytes()) {
         setRemaining(copyBytes);
         return true;
       }
       synchronized (CopySpace.this) {
+        setRemaining(0);
         waiting.put(this, new WaitingCopy(id.topic(), id.partition(), neededBytes));
       }
       return false;
+    }
+
+    private long claimedByOthers() {
+      synchronized (CopySpace.this) {
+        return claimedBytes - bytes;
+      }
     }
 
     /** Sets how much the copy has yet to write, whether or not that fits. */

@@ -32,6 +32,7 @@ import dev.tidemark.replication.Replication;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Wires the logs of one data shard and their periodic work. Owned by that shard. */
@@ -124,17 +125,17 @@ final class ShardStorage {
     this.cleaner =
         new LogCleaner(
             shard, partitions, view, logs, node.cleanerPermit(), LogCleanerConfig.of(config));
+    Supplier<PeerChecks> peers =
+        () -> new PeerChecks(nodeId, shard, view, dialer, config.cluster().interBrokerListener());
     this.scrubber =
         new Scrubber(
             shard,
             partitions,
             logs,
-            new PeerChecks(nodeId, shard, view, dialer, config.cluster().interBrokerListener()),
+            peers.get(),
             new ReplicaPeers(nodeId, view, topicConfigs),
             config);
-    PeerChecks leaders =
-        new PeerChecks(nodeId, shard, view, dialer, config.cluster().interBrokerListener());
-    logs.setPatcher(new ClosedLogRepairs(shard.timers(), leaders)::start);
+    logs.setPatcher(new ClosedLogRepairs(shard, peers));
     view.addListener(logs);
     view.addListener((delta, image) -> openIfCaughtUp());
     node.register(index, this);

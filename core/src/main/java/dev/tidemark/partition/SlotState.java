@@ -28,7 +28,10 @@ public enum SlotState {
   REOPENING,
   /** The files are damaged or missing. The replica waits for its withdrawal and for a leader. */
   DAMAGED,
-  /** Damaged batches are being overwritten with the leader's, so that the log can be reopened. */
+  /**
+   * Damaged batches or segments are being replaced with the leader's, so that the log can be
+   * reopened.
+   */
   PATCHING,
   /** The damaged replica checks that its new copy fits on the volume, until it does. */
   MEASURING,

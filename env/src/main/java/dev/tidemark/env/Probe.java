@@ -50,6 +50,8 @@ public enum Probe {
   REPLICA_DIFFERS,
   /** A replica that was damaged or missing at startup is copied from its leader again. */
   DAMAGED_REPLICA_BEGINS_ANEW,
+  /** A damaged or missing segment is replaced with the leader's batches. */
+  SEGMENT_REPLACED,
   /** An idempotent producer's batch is a duplicate and is not appended. */
   DUPLICATE_BATCH,
 

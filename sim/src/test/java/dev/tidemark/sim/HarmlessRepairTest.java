@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A repair replaces only what is damaged, expels no healthy replica and fills no disk. */
 class HarmlessRepairTest {
+  private static final String FIRST = "00000000000000000000.log";
   private static final String INDEX = "00000000000000000000.txnindex";
   private static final String CHECKSUM = "tidemark-txnindex-00000000000000000000";
   private static final List<Integer> TWO = List.of(1, 2);
@@ -210,6 +211,42 @@ class HarmlessRepairTest {
     stage.awaitIsr(TWO);
     stage.awaitIsr(THREE);
 
+    assertRepairedInPlace();
+  }
+
+  private VirtualDisk stopAndShorten(int keptBytes) throws IOException {
+    start(THREE, Map.of());
+    commitThenAbort();
+    writeSegments(10);
+    stage.stop(List.of(3));
+    try (var file = dir(3).open(FIRST, Directory.OpenMode.READ_WRITE)) {
+      file.truncate(keptBytes);
+    }
+    if (keptBytes == 0) {
+      dir(3).delete(FIRST);
+    }
+    return stage.node(3).machine().disk();
+  }
+
+  private void assertRepairedInPlace() throws IOException {
+    assertThat(stage.isr()).hasSize(3);
     assertThat(stage.logBytes(3).equals(stage.logBytes(1))).isTrue();
+    assertThat(stage.node(3).metadataLogDir().list()).noneMatch(name -> name.endsWith("-damaged"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 100})
+  void aLostSegmentNeedsOnlyItsOwnSpace(int keptBytes) throws IOException {
+    VirtualDisk disk = stopAndShorten(keptBytes);
+    disk.faults().capacityBytes(disk.usedBytes() + 2_500_000);
+    stage.start(List.of(3));
+    runForMs(15_000);
+    assertThat(stage.isr()).hasSize(2);
+
+    disk.faults().capacityBytes(disk.usedBytes() + 4_000_000);
+    runForMs(15_000);
+
+    assertRepairedInPlace();
+    assertThat(dir(3).readAll(INDEX)).isEqualTo(dir(1).readAll(INDEX));
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
+import dev.tidemark.env.Probe;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.manifest.CompactionMark;
 import dev.tidemark.log.manifest.LogEdit;
@@ -37,6 +38,7 @@ class ScrubberTest {
 
   private ClusterDriver cluster;
   private int batchBytes;
+  private final long replacedBefore = Probe.SEGMENT_REPLACED.count();
 
   private void start(long seed, List<Integer> replicas, String... configs) throws IOException {
     cluster =
@@ -113,6 +115,11 @@ class ScrubberTest {
 
   private List<DamagedRange> damage(int broker) {
     return cluster.snapshot(broker).damage();
+  }
+
+  private boolean gotOnlyASegment(int broker) throws IOException {
+    assertThat(wasCopied(broker)).isFalse();
+    return Probe.SEGMENT_REPLACED.count() == replacedBefore + 1;
   }
 
   private boolean wasCopied(int broker) throws IOException {
@@ -242,13 +249,13 @@ class ScrubberTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
-  void aReplicaWithoutOneOfItsFilesIsCopiedAgain(int broker) throws IOException {
+  void aReplicaWithoutOneOfItsFilesGetsASegment(int broker) throws IOException {
     start(6, List.of(1, 2, 3), "min.insync.replicas", "2");
     partitionDir(broker).delete(FIRST);
 
     cluster.runForMs(10 * PASS_MS);
 
-    assertThat(wasCopied(broker)).isTrue();
+    assertThat(gotOnlyASegment(broker)).isTrue();
     assertThat(cluster.isr(TOPIC)).hasSize(3);
     assertThat(damage(broker)).isEmpty();
     assertThat(partitionDir(broker).readAll(FIRST)).startsWith(partitionDir(3).readAll(FIRST));
@@ -325,7 +332,7 @@ class ScrubberTest {
     cluster.runForMs(30_000);
 
     assertThat(damage(2)).isEmpty();
-    assertThat(wasCopied(2)).isTrue();
+    assertThat(gotOnlyASegment(2)).isTrue();
   }
 
   private List<Long> offsets(int broker) {
@@ -340,7 +347,7 @@ class ScrubberTest {
 
   /** Damage stops a replica's cleaner, so its peers soon lack the batches that could repair it. */
   @Test
-  void aReplicaWhosePeersHaveCompactedTheDamagedBatchIsCopiedAgain() throws IOException {
+  void aReplicaWhosePeersHaveCompactedTheDamagedBatchGetsASegment() throws IOException {
     start(11, List.of(1, 2, 3), "min.insync.replicas", "2");
     cluster.cut(2, 1);
     cluster.cut(2, 3);
@@ -351,13 +358,13 @@ class ScrubberTest {
 
     cluster.runForMs(60_000);
 
-    assertThat(wasCopied(2)).isTrue();
+    assertThat(gotOnlyASegment(2)).isTrue();
     assertThat(damage(2)).isEmpty();
     assertThat(cluster.isr(TOPIC)).hasSize(3);
   }
 
   @Test
-  void aDamagedReplicaOutsideIsrAndElrIsCopiedAgainEvenUnderMinIsr() throws IOException {
+  void aDamagedReplicaOutsideIsrAndElrGetsASegmentEvenUnderMinIsr() throws IOException {
     start(12, List.of(1, 2), "min.insync.replicas", "2");
     cluster.runForMs(15_000); // so that recovery does not scan the first segment
     cluster.broker(2).powerLoss();
@@ -368,7 +375,7 @@ class ScrubberTest {
 
     cluster.runForMs(60_000);
 
-    assertThat(wasCopied(2)).isTrue();
+    assertThat(gotOnlyASegment(2)).isTrue();
     assertThat(cluster.isr(TOPIC)).hasSize(2);
   }
 
@@ -389,14 +396,14 @@ class ScrubberTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aDamagedElrMemberIsCopiedAgainUnderMinIsr(boolean withUncommittedRecord) throws IOException {
+  void aDamagedElrMemberGetsASegmentUnderMinIsr(boolean withUncommittedRecord) throws IOException {
     damageElrMember(withUncommittedRecord);
     cluster.broker(2).start();
 
     cluster.runForMs(60_000);
 
     assertThat(cluster.isr(TOPIC)).hasSize(2);
-    assertThat(wasCopied(2)).isTrue();
+    assertThat(gotOnlyASegment(2)).isTrue();
   }
 
   /** Flips the magic byte of the batch at the end of a log, which the comparison reads. */
@@ -486,7 +493,7 @@ class ScrubberTest {
   }
 
   @Test
-  void aFollowerIsCopiedAgainFromALeaderWithALowerHighWatermark() throws IOException {
+  void aFollowerGetsASegmentFromALeaderWithALowerHighWatermark() throws IOException {
     start(16, List.of(1, 2), "min.insync.replicas", "2");
     cluster.runForMs(15_000); // so that recovery does not scan the first segment
     write(1);
@@ -505,7 +512,7 @@ class ScrubberTest {
 
     cluster.runForMs(60_000);
 
-    assertThat(wasCopied(1)).isTrue();
+    assertThat(gotOnlyASegment(1)).isTrue();
     assertThat(cluster.isr(TOPIC)).hasSize(2);
     assertThat(cluster.highWatermark(2, TOPIC)).isEqualTo(RECORDS + 1);
   }
@@ -513,7 +520,7 @@ class ScrubberTest {
   /** An earlier leader may have committed the records above the high watermark. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void anElrMemberIsCopiedOnlyIfTheLeaderHasItsLastRecordsIntact(boolean isIntact)
+  void anElrMemberGetsASegmentOnlyIfTheLeaderHasItsLastRecordsIntact(boolean isIntact)
       throws IOException {
     damageElrMember(true);
     cluster.broker(1).kill();
@@ -528,7 +535,7 @@ class ScrubberTest {
 
     cluster.runForMs(30_000);
 
-    assertThat(wasCopied(2)).isEqualTo(isIntact);
+    assertThat(gotOnlyASegment(2)).isEqualTo(isIntact);
     assertThat(cluster.isr(TOPIC)).hasSize(isIntact ? 2 : 1);
   }
 
@@ -604,5 +611,21 @@ class ScrubberTest {
     assertThat(accesses.getAndSet(0)).isGreaterThan(beforeTheLast);
     cluster.runForMs(60_000);
     assertThat(accesses).hasValue(0);
+  }
+
+  @Test
+  void aClosedLogWaitsForItsLeaderInsteadOfBeingCopied() throws IOException {
+    start(22, List.of(1, 2, 3));
+    cluster.broker(2).stop();
+    cluster.await(cluster.broker(2)::isStopped);
+    partitionDir(2).delete(FIRST);
+    cluster.cut(1, 2);
+    cluster.broker(2).start();
+    cluster.runForMs(150_000);
+
+    cluster.heal();
+    cluster.await(() -> cluster.isr(TOPIC).size() == 3);
+
+    assertThat(gotOnlyASegment(2)).isTrue();
   }
 }

@@ -43,7 +43,7 @@ class ReplicaComparisonTest {
         compactedTo = checksums.containsKey(offset) ? compactedTo : offset + 1;
       }
       return new RangeCheck(
-          "", start, end, to, to >= end, to - from, sum, compactedTo, null, new byte[0]);
+          "", start, end, to, to >= end, to - from, sum, compactedTo, null, new byte[0], null);
     }
   }
 

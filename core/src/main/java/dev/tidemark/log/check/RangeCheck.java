@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  *     checksums of adjacent ranges can be added
  * @param compactedEndOffset the offset after the last missing or rewritten record, or -1
  * @param batches the valid batches, if they were requested
+ * @param source comes with requested batches, except from release 0.2.0 and earlier
  */
 // Never compared, and a byte array can be serialized as JSON.
 @SuppressWarnings("ArrayRecordComponent")
@@ -26,4 +27,20 @@ public record RangeCheck(
     long checksum,
     long compactedEndOffset,
     @Nullable Damage damage,
-    byte[] batches) {}
+    byte[] batches,
+    @Nullable BatchSource source) {
+  public RangeCheck withSource(BatchSource log) {
+    return new RangeCheck(
+        topicId,
+        logStartOffset,
+        highWatermark,
+        nextOffset,
+        isAtLogEnd,
+        bytesRead,
+        checksum,
+        compactedEndOffset,
+        damage,
+        batches,
+        log);
+  }
+}

@@ -275,6 +275,7 @@ public final class RangeScan {
         checksum,
         compactedEndOffset,
         damage,
-        batches.toByteArray());
+        batches.toByteArray(),
+        null);
   }
 }

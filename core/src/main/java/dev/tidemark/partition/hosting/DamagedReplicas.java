@@ -41,7 +41,7 @@ final class DamagedReplicas {
   private final HostedLogs logs;
   private final Partitions partitions;
   private final ReplicaWithdrawals withdrawals;
-  private LogPatcher patcher = (id, dir, background, leader, onDone) -> onDone.accept(false);
+  private LogPatcher patcher = (target, onDone) -> onDone.accept(false);
   private boolean isScheduled;
 
   DamagedReplicas(
@@ -93,18 +93,18 @@ final class DamagedReplicas {
     }
     LogDirectory logDir = logs.logDirOf(id);
     // A copy is measured only after patching has failed.
-    if (logDir == null
-        || slot.damage().isDetached()
-        || slot.damage().isCondemned()
-        || slot.damage().copyBytes() > 0) {
+    if (logDir == null || slot.damage().isDetached() || slot.damage().copyBytes() > 0) {
+
       copy(slot);
     } else if (logs.onlineLogDirs().contains(logDir)) {
       slot.transitionToPatching();
       patcher.patch(
-          id,
-          logDir.directory().directory(id.dirName()),
-          logs.failedIn(logDir).work(),
-          () -> canRecreate(slot) ? requireNonNull(logs.roles().state(id)).leader : -1,
+          new LogPatcher.Target(
+              id,
+              logDir,
+              logs.failedIn(logDir).work(),
+              slot.damage().isCondemned(),
+              () -> canRecreate(slot) ? requireNonNull(logs.roles().state(id)).leader : -1),
           isPatched -> onPatchingEnded(slot, logDir, isPatched));
     }
   }

@@ -1,20 +1,27 @@
 package dev.tidemark.partition.hosting;
 
-import dev.tidemark.env.Background;
-import dev.tidemark.env.Directory;
 import dev.tidemark.log.common.LogId;
+import dev.tidemark.logdir.LogDirWork;
+import dev.tidemark.logdir.LogDirectory;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
-/** Overwrites the damaged batches of a closed log with its leader's. */
+/** Replaces the damaged batches or segments of a closed log with its leader's. */
 @FunctionalInterface
 public interface LogPatcher {
   /**
+   * A log to repair.
+   *
+   * @param isCondemned whether it has damage that no batches fit, and that recovery would miss
+   * @param leader the partition's leader, or -1 to end the repair
+   */
+  record Target(
+      LogId id, LogDirectory logDir, LogDirWork work, boolean isCondemned, IntSupplier leader) {}
+
+  /**
    * Uses the directory until {@code onDone} has run on the shard.
    *
-   * @param leader the partition's leader, or -1 to end the repair
-   * @param onDone gets true if a patch is durable. The log may have other damage
+   * @param onDone gets true if a repair is durable. The log may have other damage
    */
-  void patch(
-      LogId id, Directory dir, Background background, IntSupplier leader, Consumer<Boolean> onDone);
+  void patch(Target target, Consumer<Boolean> onDone);
 }

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.Objects;
 import java.util.OptionalLong;
+import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -183,5 +184,24 @@ public final class BatchFilter {
         batch.isControlBatch(),
         commit,
         batch.deleteHorizonMs());
+  }
+
+  /** A batch without records, producer or timestamp, which only takes up an offset. */
+  public static ByteBuffer emptyBatch(long offset, int leaderEpoch) {
+    ByteBuffer batch = ByteBuffer.allocate(BatchHeader.SIZE);
+    DefaultRecordBatch.writeEmptyHeader(
+        batch,
+        RecordBatch.MAGIC_VALUE_V2,
+        RecordBatch.NO_PRODUCER_ID,
+        RecordBatch.NO_PRODUCER_EPOCH,
+        RecordBatch.NO_SEQUENCE,
+        offset,
+        offset,
+        leaderEpoch,
+        TimestampType.CREATE_TIME,
+        RecordBatch.NO_TIMESTAMP,
+        false,
+        false);
+    return batch.clear();
   }
 }

@@ -4,6 +4,7 @@ import dev.tidemark.env.Background;
 import dev.tidemark.env.Reply;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.Scrubbing;
+import dev.tidemark.log.check.BatchSource;
 import dev.tidemark.log.check.RangeCheck;
 import dev.tidemark.log.check.RangeScan;
 import dev.tidemark.partition.Partitions;
@@ -54,9 +55,10 @@ final class LocalChecks {
     long endOffset =
         query.isCommittedOnly() ? Math.min(query.endOffset(), highWatermark) : query.endOffset();
     RangeScan scan = log.scrubbing().plan(query.startOffset(), endOffset, highWatermark);
+    BatchSource source = query.withBatches() ? log.scrubbing().source() : null;
     background.run(
         QUEUE,
-        () -> scan.run(query.withBatches()),
+        () -> source == null ? scan.run(false) : scan.run(true).withSource(source),
         Reply.<RangeCheck>of(
                 check -> callback.accept(new Scanned(log, scan, check, background)),
                 failure -> {
