@@ -1,13 +1,16 @@
 package dev.tidemark.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.log.cleaner.Cleaner;
 import dev.tidemark.log.common.AbortedTxn;
 import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.log.common.CorruptLogException;
 import dev.tidemark.log.segment.TxnIndexChecksum;
+import dev.tidemark.replica.HeldBackground;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -24,6 +27,7 @@ class DamagedTxnIndexTest {
   private static final String INDEX = "00000000000000000000.txnindex";
 
   private final LogFixture fixture = new LogFixture();
+  private boolean failsReads;
 
   @ParameterizedTest
   @CsvSource({
@@ -116,6 +120,31 @@ class DamagedTxnIndexTest {
     }
   }
 
+  @Test
+  void anIndexThatCannotBeReadIsRebuilt() throws Exception {
+    long[] bytesRead = {0};
+    PartitionLog log =
+        PartitionLog.open(
+            LogFixture.ID,
+            counting(bytesRead),
+            fixture.settings,
+            LogOpenOptions.unknown(),
+            fixture.clock);
+    HeldBackground background = new HeldBackground();
+    log.useBackground(background);
+    abort(log, 1);
+    failsReads = true;
+    assertThatThrownBy(() -> log.abortedTransactions(0, log.logEndOffset()))
+        .isInstanceOf(CorruptLogException.class);
+    failsReads = false;
+
+    while (background.size() > 0) {
+      background.runNext();
+    }
+
+    assertThat(log.abortedTransactions(0, log.logEndOffset())).hasSize(1);
+  }
+
   /** Counts the bytes that are read from the index. */
   private Directory counting(long[] bytesRead) {
     InvocationHandler folder =
@@ -127,6 +156,9 @@ class DamagedTxnIndexTest {
           return proxy(
               LogFile.class,
               (inner, call, arguments) -> {
+                if (failsReads && call.getName().equals("read")) {
+                  throw new IOException("Input/output error");
+                }
                 Object returned = call.invoke(file, arguments);
                 bytesRead[0] += call.getName().equals("read") ? Math.max(0, (int) returned) : 0;
                 return returned;

@@ -159,7 +159,14 @@ public final class TxnIndex {
   private ByteBuffer read(int block) throws IOException {
     ByteBuffer entries = ByteBuffer.allocate(sums().bytesIn(block));
     if (file != null || dir.exists(name)) {
-      open().read(entries, (long) block * TxnIndexSums.BLOCK_BYTES);
+      LogFile opened = open();
+      try {
+        opened.read(entries, (long) block * TxnIndexSums.BLOCK_BYTES);
+      } catch (IOException e) {
+        CorruptLogException damage = onDamage(); // a new file avoids a bad sector
+        damage.initCause(e);
+        throw damage;
+      }
     }
     if (!sums().matches(block, entries.flip())) {
       throw onDamage();
