@@ -133,6 +133,14 @@ public final class Compaction {
     return progress != Cleaner.Progress.SEGMENT_READY || replaceSegments(cleaner.takeReady());
   }
 
+  /** Rebuilds a transaction index that has failed a step. Call if {@link #hasSourcesOf}. */
+  public void repairIndex(Cleaner cleaner) {
+    long offset = cleaner.unlistedAbortOffset();
+    if (offset >= 0) {
+      state.onTxnIndexDamaged(state.segments.get(state.segments.floor(offset)));
+    }
+  }
+
   private boolean replaceSegments(CleanedSegment cleaned) throws IOException {
     activity.touch();
     try {

@@ -389,6 +389,7 @@ public final class LogCleaner {
     } else if (!log.compaction().passes().hasSourcesOf(cleaner)) {
       abortChanged(log, cleaner); // retention has renamed a source segment
     } else {
+      log.compaction().passes().repairIndex(cleaner);
       quarantine(log.id(), failure);
       abortPass(cleaner, 0);
     }

@@ -249,4 +249,21 @@ class HarmlessRepairTest {
     assertRepairedInPlace();
     assertThat(dir(3).readAll(INDEX)).isEqualTo(dir(1).readAll(INDEX));
   }
+
+  @Test
+  void theCleanerNoticesAnIndexThatWasLostWithItsChecksum() throws IOException {
+    start(
+        TWO,
+        Map.of(
+            "tidemark.replica.compare.interval.ms", "0", "tidemark.scrub.bytes.per.second", "0"));
+    restartTheLeaderWithoutIndexAndChecksum();
+    stage.awaitIsr(TWO);
+
+    await(stage.operator().configureTopic(1, Map.of("cleanup.policy", "compact")));
+    runForMs(200_000);
+
+    assertThat(stage.log(1).stream().map(one -> one.value()))
+        .contains("committed")
+        .doesNotContain("aborted");
+  }
 }

@@ -170,6 +170,11 @@ public final class Cleaner {
     return segment;
   }
 
+  /** The abort marker whose missing index entry has failed a step, or -1. */
+  public long unlistedAbortOffset() {
+    return scan.unlistedAbortOffset();
+  }
+
   public int truncations() {
     return plan.truncations();
   }

@@ -6,6 +6,8 @@ import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.protocol.batch.BatchRecords;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +19,8 @@ final class KeyScan {
   private final OffsetMap map;
   private final BatchReader reader;
   private final CleanedTransactions transactions;
+  private final Set<Long> producersWithKeys = new HashSet<>();
+  private long unlistedAbortOffset = -1;
   private int source;
   private int position;
   private long endOffset;
@@ -71,6 +75,11 @@ final class KeyScan {
         continue;
       }
       boolean isCommittedData = !header.isControl() && !isAborted(header);
+      if (isCommittedData && header.isTransactional() && header.recordCount() > 0) {
+        producersWithKeys.add(header.producerId());
+      } else if (header.isControl() && producersWithKeys.remove(header.producerId())) {
+        requireListedIfAborted(BatchRecords.endMarker(batches, at), header.lastOffset());
+      }
       if (isCommittedData && !addKeys(batches, at)) {
         if (endOffset == plan.firstDirtyOffset()) {
           throw new IOException(
@@ -82,6 +91,21 @@ final class KeyScan {
       endOffset = header.lastOffset() + 1;
     }
     return true;
+  }
+
+  /** An index that was lost with its checksum would let aborted values replace committed ones. */
+  private void requireListedIfAborted(BatchRecords.@Nullable EndMarker marker, long offset)
+      throws IOException {
+    if (marker != null && !marker.commit() && plan.abortedByMarker(offset, offset).isEmpty()) {
+      unlistedAbortOffset = offset;
+      throw new IOException(
+          "%s: the transaction index lacks the abort marker at offset %d, and is being rebuilt"
+              .formatted(plan.id(), offset));
+    }
+  }
+
+  long unlistedAbortOffset() {
+    return unlistedAbortOffset;
   }
 
   private boolean isAborted(BatchHeader header) {
