@@ -126,7 +126,7 @@ class SegmentReplacementTest {
                 .run(true);
         Optional<String> obstacle = segment.add(part.withSource(source.scrubbing().source()), 1);
         if (obstacle.isPresent()) {
-          assertThat(obstacle.get()).contains("purged");
+          assertThat(obstacle.get()).containsAnyOf("purged", "compacted all");
           return false;
         }
       }

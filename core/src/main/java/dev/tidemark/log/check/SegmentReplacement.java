@@ -96,6 +96,10 @@ public final class SegmentReplacement {
     // A part omits a last batch that exceeds its size limit.
     nextOffset = part.batches().length > 0 ? writtenEndOffset : part.nextOffset();
     if (nextOffset >= range.endOffset()) {
+      keepLastHeader();
+      if (bytes == 0) {
+        return Optional.of("it has compacted all of it away, and a sealed segment cannot be empty");
+      }
       swapIn(source);
     }
     return Optional.empty();
@@ -187,12 +191,32 @@ public final class SegmentReplacement {
     }
   }
 
-  private void swapIn(BatchSource source) throws IOException {
-    if (writtenEndOffset < range.endOffset()
-        && !dir.exists(SegmentMarkers.name(SegmentMarkers.GAP, range.endOffset()))) {
-      // A segment must end where the next one starts, and the source's end elsewhere.
-      write(BatchFilter.emptyBatch(range.endOffset() - 1, lastEpoch()));
+  /**
+   * Ends the segment with the header of its old last batch, as the cleaner does, if the source has
+   * removed that batch and the old file still has it.
+   */
+  private void keepLastHeader() throws IOException {
+    if (writtenEndOffset == range.endOffset() || !dir.exists(range.fileName())) {
+      return;
     }
+    ByteBuffer tail;
+    try (LogFile old = dir.open(range.fileName(), Directory.OpenMode.READ)) {
+      tail = ByteBuffer.allocate((int) Math.min(old.size(), RangeScan.STEP_BYTES));
+      old.read(tail, old.size() - tail.capacity());
+    }
+    BatchHeader batch = new BatchHeader();
+    for (int at = tail.capacity() - BatchHeader.SIZE; at >= 0; at--) {
+      if (batch.wrap(tail, at).sizeInBytes() == tail.capacity() - at
+          && batch.baseOffset() >= writtenEndOffset
+          && batch.lastOffsetDelta() >= 0
+          && batch.lastOffset() == range.endOffset() - 1) {
+        write(BatchFilter.emptyBatch(batch.baseOffset(), batch.lastOffset(), lastEpoch()));
+        return;
+      }
+    }
+  }
+
+  private void swapIn(BatchSource source) throws IOException {
     ManifestFile.write(dir, after);
     if (hasGaps) {
       SegmentMarkers.create(dir, SegmentMarkers.SPARSE, range.baseOffset());
@@ -206,6 +230,10 @@ public final class SegmentReplacement {
       TxnIndexChecksum.startRebuild(dir, baseOffset);
     }
     dir.rename(temporary, range.fileName());
+    if (writtenEndOffset < range.endOffset()) {
+      // After the rename, since it would hide that the old file is too short.
+      SegmentMarkers.create(dir, SegmentMarkers.GAP, range.endOffset());
+    }
     dir.sync();
   }
 

@@ -186,8 +186,8 @@ public final class BatchFilter {
         batch.deleteHorizonMs());
   }
 
-  /** A batch without records, producer or timestamp, which only takes up an offset. */
-  public static ByteBuffer emptyBatch(long offset, int leaderEpoch) {
+  /** A batch without records, producer or timestamp, which only takes up its offsets. */
+  public static ByteBuffer emptyBatch(long baseOffset, long lastOffset, int leaderEpoch) {
     ByteBuffer batch = ByteBuffer.allocate(BatchHeader.SIZE);
     DefaultRecordBatch.writeEmptyHeader(
         batch,
@@ -195,8 +195,8 @@ public final class BatchFilter {
         RecordBatch.NO_PRODUCER_ID,
         RecordBatch.NO_PRODUCER_EPOCH,
         RecordBatch.NO_SEQUENCE,
-        offset,
-        offset,
+        baseOffset,
+        lastOffset,
         leaderEpoch,
         TimestampType.CREATE_TIME,
         RecordBatch.NO_TIMESTAMP,
