@@ -68,8 +68,14 @@ public final class Scrubbing {
    */
   public BatchSource source() {
     ReplicaManifest manifest = state.manifest.loaded();
+    long logBytes = state.segments.sizeInBytes();
+    for (int i = 0;
+        i < state.segments.count() && state.segments.get(i).baseOffset() < state.logStartOffset;
+        i++) {
+      logBytes -= state.segments.get(i).size();
+    }
     return new BatchSource(
-        List.copyOf(state.epochs.starts()), manifest.compaction(), manifest.purged());
+        List.copyOf(state.epochs.starts()), manifest.compaction(), manifest.purged(), logBytes);
   }
 
   /** False if the scanned bytes may have been truncated, compacted or deleted since the plan. */

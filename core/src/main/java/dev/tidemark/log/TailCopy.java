@@ -46,6 +46,7 @@ public final class TailCopy {
   private long bytes;
   private long keptBytes;
   private long bytesLeft;
+  private long awaitedFreeBytes;
   private boolean full;
   private boolean hasData;
 
@@ -125,11 +126,17 @@ public final class TailCopy {
     long neededBytes = bytesToSave + Math.min(bytesToSave / 10, MAX_HEADROOM_BYTES);
     long usableBytes = dir.usableBytes();
     if (usableBytes < neededBytes) {
+      awaitedFreeBytes = keptBytes + neededBytes;
       // The first words make this a Shortage.DISK_SPACE.
       throw new IOException(
           "No space left for a lost tail in %s: it needs %d free bytes, and the volume has %d"
               .formatted(dir.path(), neededBytes, usableBytes));
     }
+  }
+
+  /** The free space that another attempt needs, if this one has found too little; otherwise 0. */
+  public long awaitedFreeBytes() {
+    return awaitedFreeBytes;
   }
 
   /** Counts the batches, and returns how many of their bytes to save. */

@@ -29,7 +29,7 @@ public final class CopySpace {
   }
 
   public synchronized List<WaitingCopy> waiting() {
-    return List.copyOf(waiting.values());
+    return waiting.values().stream().distinct().toList();
   }
 
   /** The size of a partition's segments here, as far as damage lets it be read. Blocks. */
@@ -70,11 +70,16 @@ public final class CopySpace {
         setRemaining(copyBytes);
         return true;
       }
-      synchronized (CopySpace.this) {
-        setRemaining(0);
-        waiting.put(this, new WaitingCopy(id.topic(), id.partition(), neededBytes));
-      }
+      setWaiting(new WaitingCopy(id.topic(), id.partition(), neededBytes, false));
       return false;
+    }
+
+    /** Gives up the claimed bytes, and lists the copy as waiting. */
+    public void setWaiting(WaitingCopy copy) {
+      synchronized (CopySpace.this) {
+        release();
+        waiting.put(this, copy);
+      }
     }
 
     private long claimedByOthers() {

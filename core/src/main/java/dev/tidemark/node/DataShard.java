@@ -173,7 +173,7 @@ final class DataShard {
             brokerEpoch,
             replicating,
             node.throttles,
-            new ShardRepairs(comparer, sources));
+            new ShardRepairs(comparer, sources, () -> storage().logs(), shard.timers()));
     partitions.setProofs(
         new LeaseOrRounds(
             node.membership.lease(),

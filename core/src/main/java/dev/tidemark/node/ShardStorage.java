@@ -134,6 +134,7 @@ final class ShardStorage {
             logs,
             peers.get(),
             new ReplicaPeers(nodeId, view, topicConfigs),
+            comparer.reads(),
             config);
     logs.setPatcher(new ClosedLogRepairs(shard, peers));
     view.addListener(logs);

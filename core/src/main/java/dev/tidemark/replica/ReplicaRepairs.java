@@ -47,4 +47,7 @@ public interface ReplicaRepairs {
    * add it to the ISR.
    */
   default void onHigherStart(PartitionLeader leader, FollowerProof follower) {}
+
+  /** An attempt to save a lost tail has found too little free space, and will be repeated. */
+  default void onLostTailWaits(LogId id, long neededBytes) {}
 }

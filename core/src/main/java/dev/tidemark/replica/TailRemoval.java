@@ -25,6 +25,7 @@ final class TailRemoval {
   private final PartitionLog log;
   private final Background background;
   private final LostTails tails;
+  private final ReplicaRepairs repairs;
   private final TailCopy copy;
   private final PreparedTruncation truncation;
   private final int leaderEpoch;
@@ -56,6 +57,7 @@ final class TailRemoval {
       Callback callback) {
     ReplicaContext context = role.context();
     this.log = log;
+    this.repairs = context.repairs();
     this.background = context.background();
     this.tails = new LostTails(log.id(), log.dir(), context.lostTailMaxBytes());
     this.leaderEpoch = role.leaderEpoch();
@@ -165,6 +167,9 @@ final class TailRemoval {
   private void fail(Throwable failure) {
     undo(null);
     if (!cancelled) {
+      if (copy.awaitedFreeBytes() > 0) {
+        repairs.onLostTailWaits(log.id(), copy.awaitedFreeBytes());
+      }
       log.scrubbing().condemnIfDamaged(failure);
       callback.onDone(failure);
     }

@@ -7,6 +7,7 @@ import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.logdir.WaitingCopy;
 import dev.tidemark.protocol.field.PrivateField;
+import dev.tidemark.sim.fault.Forgery;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -151,6 +152,38 @@ class CopySpaceTest {
     data().delete("t-0");
     setFree(4 * MB);
 
+    assertRepaired("t");
+  }
+
+  @Test
+  void aReplicaWithoutFilesWaitsForTheSizeOfItsLeadersLog() throws IOException {
+    damage(3 * MB, "t");
+    cluster.broker(3).kill();
+    data().delete("t-0");
+    setFree(4 * MB);
+    cluster.broker(3).start();
+    cluster.runForMs(20_000);
+
+    assertOthersAreUnharmed();
+    assertThat(waiting()).hasSize(1);
+    setFree(9 * MB);
+    assertRepaired("t");
+  }
+
+  @Test
+  void aLostTailThatDoesNotFitIsListed() throws IOException {
+    cluster.create("healthy", BROKERS);
+    cluster.create("t", BROKERS);
+    for (int i = 0; i < 50; i++) {
+      assertThat(write("t")).isEqualTo(Errors.NONE);
+    }
+    setFree(4 * MB);
+    assertThat(Forgery.forge(cluster.broker(3), "t-0", 0)).isTrue();
+    cluster.runForMs(90_000);
+
+    assertThat(waiting()).singleElement().matches(WaitingCopy::isLostTail);
+    setFree(9 * MB);
+    cluster.runForMs(15_000);
     assertRepaired("t");
   }
 }

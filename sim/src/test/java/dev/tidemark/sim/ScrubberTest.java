@@ -10,6 +10,7 @@ import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.manifest.CompactionMark;
 import dev.tidemark.log.manifest.LogEdit;
 import dev.tidemark.repair.scrub.DamagedRange;
+import dev.tidemark.virtual.SeededRandomness;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -625,6 +626,32 @@ class ScrubberTest {
 
     cluster.heal();
     cluster.await(() -> cluster.isr(TOPIC).size() == 3);
+
+    assertThat(gotOnlyASegment(2)).isTrue();
+  }
+
+  @Test
+  void aHungDiskDelaysNoRepairOnAnother() throws IOException {
+    start(23, List.of(1, 2, 3));
+    cluster.addLogDirectory(2, new SeededRandomness(1));
+    cluster.create(
+        "hung", List.of(1, 2, 3), "internal.segment.bytes", "1024", "retention.ms", "-1");
+    for (int i = 0; i < 3; i++) {
+      cluster.awaitResult(cluster.produce(1, "hung", -1, 5_000, "x".repeat(600)));
+    }
+    Directory hung = cluster.broker(2).directoryOf("hung-0");
+    assertThat(cluster.broker(2).metadataLogDir().exists("hung-0")).isFalse();
+    cluster.broker(2).stop();
+    cluster.await(cluster.broker(2)::isStopped);
+    partitionDir(2).delete(FIRST);
+    hung.delete(FIRST);
+    cluster.cut(1, 2);
+    cluster.broker(2).start();
+    cluster.runForMs(5_000);
+
+    cluster.faults(2).hangUnder(hung.path());
+    cluster.heal();
+    cluster.runForMs(60_000);
 
     assertThat(gotOnlyASegment(2)).isTrue();
   }

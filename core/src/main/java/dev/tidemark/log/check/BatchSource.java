@@ -8,5 +8,8 @@ import java.util.List;
 /**
  * The history of a log that supplies batches, and what those may lack. All component names, also
  * the nested ones, are part of the wire format.
+ *
+ * @param logBytes the size of its segments, without those that start below the log start offset
  */
-public record BatchSource(List<EpochStart> epochs, CompactionState compaction, PurgeMark purged) {}
+public record BatchSource(
+    List<EpochStart> epochs, CompactionState compaction, PurgeMark purged, long logBytes) {}

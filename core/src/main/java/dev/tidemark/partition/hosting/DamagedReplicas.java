@@ -128,14 +128,15 @@ final class DamagedReplicas {
     if (slot.state() == SlotState.DAMAGED && mayStart.getAsBoolean()) {
       slot.transitionToMeasuring();
       LogDirectory target = targetOf(slot);
-      if (target == null || (slot.damage().copyBytes() == 0 && logs.logDirOf(id) == null)) {
-        slot.transitionToReplacing(slot.damage()); // there is nothing to measure
+      if (target == null) {
+        slot.transitionToReplacing(slot.damage()); // its log directory is not chosen yet
         setAside(slot, logDirs);
       } else {
         new SpaceForCopy(
                 timers,
                 logs,
                 partitions.slots(),
+                patcher,
                 slot,
                 target,
                 mayStart,
@@ -145,7 +146,10 @@ final class DamagedReplicas {
     }
   }
 
-  /** The assigned log directory if that is online, or else the one that has the files, or null. */
+  /**
+   * The assigned log directory if that is online, or else the only one, or the one that has the
+   * files, or null.
+   */
   private @Nullable LogDirectory targetOf(ReplicaSlot slot) {
     Uuid assigned = logs.roles().directory(requireNonNull(logs.roles().state(slot.id())));
     for (LogDirectory logDir : logs.onlineLogDirs()) {
@@ -153,7 +157,8 @@ final class DamagedReplicas {
         return logDir;
       }
     }
-    return logs.logDirOf(slot.id());
+    List<LogDirectory> online = logs.onlineLogDirs();
+    return online.size() == 1 ? online.get(0) : logs.logDirOf(slot.id());
   }
 
   private boolean canRecreate(ReplicaSlot slot) {

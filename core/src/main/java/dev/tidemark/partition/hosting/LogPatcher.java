@@ -5,6 +5,7 @@ import dev.tidemark.logdir.LogDirWork;
 import dev.tidemark.logdir.LogDirectory;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.function.LongConsumer;
 
 /** Replaces the damaged batches or segments of a closed log with its leader's. */
 @FunctionalInterface
@@ -24,4 +25,9 @@ public interface LogPatcher {
    * @param onDone gets true if a repair is durable. The log may have other damage
    */
   void patch(Target target, Consumer<Boolean> onDone);
+
+  /** Calls back, possibly immediately, with the size of the leader's log, or 0 if it is unknown. */
+  default void measure(LogId id, int leaderId, LongConsumer onSize) {
+    onSize.accept(0);
+  }
 }

@@ -8,6 +8,7 @@ import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.partition.ReplicaSlot;
 import dev.tidemark.partition.ReplicaSlots;
 import dev.tidemark.partition.SlotState;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.slf4j.Logger;
@@ -16,8 +17,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps a damaged replica {@link SlotState#MEASURING} until its new copy fits, since a full volume
  * would fail the healthy partitions on it too. Then claims the space until the copy has caught up.
- * The copy is assumed to be as large as the damaged segments, so deleting those ends the wait.
- * Owned by the data shard.
+ * The copy is assumed to be as large as the leader's log or the damaged segments, whichever is
+ * larger. Owned by the data shard.
  */
 final class SpaceForCopy {
   private static final Logger LOG =
@@ -31,6 +32,7 @@ final class SpaceForCopy {
   private final Timers timers;
   private final HostedLogs logs;
   private final ReplicaSlots slots;
+  private final LogPatcher leaders;
   private final ReplicaSlot slot;
   private final LogId id;
   private final LogDirectory target;
@@ -44,6 +46,7 @@ final class SpaceForCopy {
       Timers timers,
       HostedLogs logs,
       ReplicaSlots slots,
+      LogPatcher leaders,
       ReplicaSlot slot,
       LogDirectory target,
       BooleanSupplier mayStart,
@@ -51,6 +54,7 @@ final class SpaceForCopy {
     this.timers = timers;
     this.logs = logs;
     this.slots = slots;
+    this.leaders = leaders;
     this.slot = slot;
     this.id = slot.id();
     this.target = target;
@@ -68,6 +72,14 @@ final class SpaceForCopy {
       return;
     }
 
+    leaders.measure(id, Objects.requireNonNull(logs.roles().state(id)).leader, this::claim);
+  }
+
+  private void claim(long leaderBytes) {
+    if (!mayStart.getAsBoolean()) {
+      cancel();
+      return;
+    }
     LogDirectory holder = logs.logDirOf(id);
     logs.failedIn(target)
         .work()
@@ -76,9 +88,10 @@ final class SpaceForCopy {
             CopySpace.QUEUE,
             () -> {
               long fileBytes = holder == null ? 0 : holder.copySpace().segmentBytes(id);
-
+              long bytes = Math.max(leaderBytes, fileBytes);
+              // Without files there is no spare, so a log that has fitted before fits again.
               return new Result(
-                  fileBytes, claim.tryAcquire(id, fileBytes, fileBytes * SPARE_PERCENT / 100));
+                  bytes, claim.tryAcquire(id, bytes, fileBytes * SPARE_PERCENT / 100));
             },
             Reply.of(
                 this::onChecked,

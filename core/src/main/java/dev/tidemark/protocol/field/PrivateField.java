@@ -259,8 +259,8 @@ public enum PrivateField {
       10_076,
       Release.FOURTH,
       "DescribeLogDirsRequest DescribeLogDirsResponse.results",
-      "request: empty; response: int64 needed bytes, int32 partition, uint8 length and UTF-8 topic, up to 20 times",
-      "The damaged replicas whose new copies do not fit in a log directory."),
+      "request: empty; response: int64 needed bytes, int32 partition, int8 is a lost tail, uint8 length and UTF-8 topic, up to 20 times",
+      "The repairs and lost tails that do not fit in a log directory."),
   ELECTION_TARGET(
       10_080,
       Release.SECOND,

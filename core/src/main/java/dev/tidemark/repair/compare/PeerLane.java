@@ -2,6 +2,7 @@ package dev.tidemark.repair.compare;
 
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Shard;
+import dev.tidemark.log.DigestQuery;
 import dev.tidemark.log.RangeDigest;
 import dev.tidemark.log.RangeDigest.Status;
 import dev.tidemark.metadata.ClusterFeatures;
@@ -36,7 +37,7 @@ final class PeerLane {
   /** The slowest disk read rate that the request timeout allows for. */
   private static final long MIN_BYTES_PER_MS = 10_000;
 
-  /** Computes the delay before the next request. */
+  /** Charges a request, and computes the delay before the next. */
   @FunctionalInterface
   interface Throttle {
     long delayMs(long elapsedMs, long bytesRead, int calls);
@@ -82,6 +83,10 @@ final class PeerLane {
   private final Context context;
   private final int brokerId;
   private final Throttle throttle;
+
+  /** Takes the calls that hold compaction back or narrow a difference, at this lane's expense. */
+  private final @Nullable PeerLane express;
+
   private final ArrayDeque<Pending> queue = new ArrayDeque<>();
   private @Nullable PeerConnection connection;
   private List<Pending> inFlight = List.of();
@@ -90,16 +95,30 @@ final class PeerLane {
   private boolean isBusy;
   private boolean isStopped;
 
-  PeerLane(Context context, int brokerId, Throttle throttle) {
+  PeerLane(Context context, int brokerId, Throttle throttle, @Nullable PeerLane express) {
     this.context = context;
     this.brokerId = brokerId;
     this.throttle = throttle;
+    this.express = express;
   }
 
   /**
    * Calls back once, in a later event, unless the lane is stopped. {@code bytes} is an estimate.
    */
   void call(PartitionLeader leader, PeerCall.Operation operation, long bytes, Callback callback) {
+    if (express != null
+        && operation instanceof PeerCall.Digest digest
+        && digest.query().kind() != DigestQuery.Kind.BATCHES) {
+      express.call(
+          leader,
+          operation,
+          bytes,
+          (own, reply) -> {
+            throttle.delayMs(0, own.bytesRead(), 0);
+            callback.onReply(own, reply);
+          });
+      return;
+    }
     PeerCall call = new PeerCall(leader.log().id(), leader.leaderEpoch(), operation);
     queue.add(new Pending(leader, call, bytes, callback));
     if (!isBusy) {

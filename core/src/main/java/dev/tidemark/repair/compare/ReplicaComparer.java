@@ -5,6 +5,7 @@ import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
+import dev.tidemark.log.check.ReadBudget;
 import dev.tidemark.log.common.LogId;
 import dev.tidemark.membership.LedPartitionCalls;
 import dev.tidemark.metadata.MetadataListener;
@@ -55,7 +56,7 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
   private final EarlyDeleters earlyDeleters;
   private final long intervalMs;
   private final long fullIntervalMs;
-  private final long fullBytesPerSecond;
+  private final ReadBudget reads;
   private final Map<LaneKey, PeerLane> lanes = new LinkedHashMap<>();
   private final Set<AuditKey> running = new HashSet<>();
   private final Set<PartitionLeader> confirming = new HashSet<>();
@@ -87,7 +88,11 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
     this.earlyDeleters = new EarlyDeleters(view);
     this.intervalMs = config.get(SupportedConfigs.TIDEMARK_REPLICA_COMPARE_INTERVAL_MS);
     this.fullIntervalMs = config.get(SupportedConfigs.TIDEMARK_SCRUB_INTERVAL_MS);
-    this.fullBytesPerSecond = config.get(SupportedConfigs.TIDEMARK_SCRUB_BYTES_PER_SECOND);
+    this.reads =
+        new ReadBudget(
+            shard.clock(),
+            config.get(SupportedConfigs.TIDEMARK_SCRUB_BYTES_PER_SECOND),
+            partitions.share().placement().count());
     view.addListener(this);
   }
 
@@ -132,7 +137,7 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
       }
       if (follower.fullPassDueMs() == Long.MIN_VALUE) {
         follower.setFullPassDueMs(nowMs + Math.min(FIRST_PASS_MS, fullIntervalMs));
-      } else if (follower.fullPassDueMs() <= nowMs && fullBytesPerSecond > 0) {
+      } else if (follower.fullPassDueMs() <= nowMs && reads.isEnabled()) {
         follower.setFullPassDueMs(nowMs + fullIntervalMs);
         audit(leader, follower, Purpose.FULL);
       }
@@ -218,6 +223,11 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
     return differences.all();
   }
 
+  /** The budget of full passes, which the scrubber shares. */
+  public ReadBudget reads() {
+    return reads;
+  }
+
   public long bytesRead() {
     return context.local().bytesRead();
   }
@@ -235,7 +245,6 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
   }
 
   private PeerLane.Throttle throttle(Purpose purpose) {
-    int shards = partitions.share().placement().count();
     return switch (purpose) {
       case JOIN -> (elapsedMs, bytesRead, count) -> 0;
       // Pauses for as long as the last request took. That keeps up with any write rate, and keeps
@@ -243,7 +252,7 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
       case RECENT -> (elapsedMs, bytesRead, count) -> Math.min(elapsedMs, intervalMs);
       case FULL ->
           (elapsedMs, bytesRead, count) ->
-              Math.max(bytesRead, count * MIN_CALL_BYTES) * shards * 1000 / fullBytesPerSecond;
+              reads.chargeMs(Math.max(bytesRead, count * MIN_CALL_BYTES));
     };
   }
 
@@ -255,9 +264,10 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
 
     @Override
     public PeerLane lane(int brokerId, Purpose purpose) {
+      PeerLane express = purpose == Purpose.FULL ? lane(brokerId, Purpose.RECENT) : null;
       return lanes.computeIfAbsent(
           new LaneKey(brokerId, purpose),
-          key -> new PeerLane(context, brokerId, throttle(purpose)));
+          key -> new PeerLane(context, brokerId, throttle(purpose), express));
     }
 
     @Override

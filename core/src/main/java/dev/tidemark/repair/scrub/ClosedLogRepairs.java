@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -43,6 +44,18 @@ public final class ClosedLogRepairs implements LogPatcher {
               onDone.accept(isRepaired);
             })
         .start();
+  }
+
+  @Override
+  public void measure(LogId id, int leaderId, LongConsumer onSize) {
+    newPeer
+        .get()
+        .check(
+            leaderId,
+            new CheckQuery(id.topic(), id.partition(), 0, 0, true),
+            check ->
+                onSize.accept(
+                    check == null || check.source() == null ? 0 : check.source().logBytes()));
   }
 
   /** Counts a damaged range, and returns whether the log has had too many. */

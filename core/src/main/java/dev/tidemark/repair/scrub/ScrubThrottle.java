@@ -1,6 +1,7 @@
 package dev.tidemark.repair.scrub;
 
 import dev.tidemark.env.Timers;
+import dev.tidemark.log.check.ReadBudget;
 
 /** Throttles the scrubber's reads. No task runs after {@link #stop}. Owned by the data shard. */
 final class ScrubThrottle {
@@ -11,20 +12,20 @@ final class ScrubThrottle {
   private static final long MIN_BYTES = 64 << 10;
 
   private final Timers timers;
-  private final long bytesPerSecond;
+  private final ReadBudget reads;
   private boolean stopped;
 
-  ScrubThrottle(Timers timers, long bytesPerSecond) {
+  ScrubThrottle(Timers timers, ReadBudget reads) {
     this.timers = timers;
-    this.bytesPerSecond = bytesPerSecond;
+    this.reads = reads;
   }
 
   boolean isEnabled() {
-    return bytesPerSecond > 0 && !stopped;
+    return reads.isEnabled() && !stopped;
   }
 
   void afterReading(long bytes, Runnable next) {
-    afterMs(1 + Math.max(bytes, MIN_BYTES) * 1000 / bytesPerSecond, next);
+    afterMs(1 + reads.chargeMs(Math.max(bytes, MIN_BYTES)), next);
   }
 
   void afterMs(long delayMs, Runnable next) {

@@ -5,6 +5,7 @@ import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.check.Damage;
 import dev.tidemark.log.check.RangeCheck;
+import dev.tidemark.log.check.ReadBudget;
 import dev.tidemark.log.common.LogId;
 import dev.tidemark.metrics.MetricVisitor;
 import dev.tidemark.partition.Partitions;
@@ -56,13 +57,12 @@ public final class Scrubber {
       HostedLogs logs,
       PeerChecks peers,
       ReplicaPeers replicas,
+      ReadBudget reads,
       ConfigValues config) {
     this.shard = shard;
     this.partitions = partitions;
     this.intervalMs = config.get(SupportedConfigs.TIDEMARK_SCRUB_INTERVAL_MS);
-    long nodeRate = config.get(SupportedConfigs.TIDEMARK_SCRUB_BYTES_PER_SECOND);
-    long rate = Math.max(Math.min(1, nodeRate), nodeRate / partitions.share().placement().count());
-    this.throttle = new ScrubThrottle(shard.timers(), rate);
+    this.throttle = new ScrubThrottle(shard.timers(), reads);
     this.local = new LocalChecks(partitions, logs);
     this.repairs = new Repair.Context(local, peers, replicas, throttle);
   }

@@ -53,18 +53,27 @@ final class DiskChecks {
 
   private static Observation waiting(int id, DescribeLogDirsResult dir, WaitingCopy copy) {
     TopicPartition partition = new TopicPartition(copy.topic(), copy.partition());
+    String problem =
+        copy.isLostTail()
+            ? "must save a lost tail before it can follow its leader. That"
+            : "is damaged and offline. Repairing it";
+    String remedy =
+        copy.isLostTail()
+            ? "Add space, or drop old lost tails. The replica continues without a restart."
+            : "Add space, or delete old -damaged directories. Or verify that the other replicas are intact, and then delete the directory %s on broker %d. The copy starts without a restart."
+                .formatted(partition, id);
     return Observation.of(
             Severity.CRITICAL,
             "repair-needs-space",
             partition.toString(),
-            "The replica on broker %d is damaged and offline. Copying it again needs %s free in %s, including other running copies; %s are free."
+            "The replica on broker %d %s needs %s free in %s, including other running copies; %s are free."
                 .formatted(
                     id,
+                    problem,
                     Phrases.megabytes((double) copy.neededBytes()),
                     dir.logDir(),
                     Phrases.megabytes((double) dir.usableBytes())),
-            "Add space, or delete old -damaged directories. Or verify that the other replicas are intact, and then delete the directory %s on broker %d. The copy starts without a restart."
-                .formatted(partition, id),
+            remedy,
             SuggestedCommand.of("verify --partition " + copy.partition(), copy.topic(), ""))
         .in(copy.topic())
         .proving(new Fault.Replica(partition, id))

@@ -68,7 +68,7 @@ class DoctorTest {
 
   @Test
   void aRepairThatWaitsForSpaceSaysHowMuchItNeedsAndWhatToDelete() {
-    assertThat(diagnose(new WaitingCopy("orders", 3, 700_000_000)).causes())
+    assertThat(diagnose(new WaitingCopy("orders", 3, 700_000_000, false)).causes())
         .filteredOn(cause -> cause.check().equals("repair-needs-space"))
         .singleElement()
         .satisfies(
@@ -76,6 +76,15 @@ class DoctorTest {
               assertThat(cause.message()).contains("needs 700");
               assertThat(cause.remedy()).contains("delete the directory orders-3 on broker 1");
             });
+  }
+
+  @Test
+  void aLostTailThatWaitsForSpaceIsNotOfferedForDeletion() {
+    assertThat(diagnose(new WaitingCopy("orders", 3, 700_000_000, true)).causes())
+        .filteredOn(cause -> cause.check().equals("repair-needs-space"))
+        .singleElement()
+        .matches(
+            cause -> cause.message().contains("lost tail") && !cause.remedy().contains("delete"));
   }
 
   @Test
