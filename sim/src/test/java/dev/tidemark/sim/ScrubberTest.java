@@ -634,11 +634,14 @@ class ScrubberTest {
   void aHungDiskDelaysNoRepairOnAnother() throws IOException {
     start(23, List.of(1, 2, 3));
     cluster.addLogDirectory(2, new SeededRandomness(1));
+    cluster.await(() -> cluster.isr(TOPIC).size() == 3);
     cluster.create(
         "hung", List.of(1, 2, 3), "internal.segment.bytes", "1024", "retention.ms", "-1");
     for (int i = 0; i < 3; i++) {
       cluster.awaitResult(cluster.produce(1, "hung", -1, 5_000, "x".repeat(600)));
     }
+    cluster.move(2, "hung", "/other");
+    cluster.runForMs(5_000);
     Directory hung = cluster.broker(2).directoryOf("hung-0");
     assertThat(cluster.broker(2).metadataLogDir().exists("hung-0")).isFalse();
     cluster.broker(2).stop();
@@ -649,9 +652,10 @@ class ScrubberTest {
     cluster.broker(2).start();
     cluster.runForMs(5_000);
 
-    cluster.faults(2).hangUnder(hung.path());
+    cluster.delayEachAccess(2, "hung", 600_000);
+    cluster.runForMs(65_000); // until the other repair has had its turn
     cluster.heal();
-    cluster.runForMs(60_000);
+    cluster.runForMs(40_000);
 
     assertThat(gotOnlyASegment(2)).isTrue();
   }
