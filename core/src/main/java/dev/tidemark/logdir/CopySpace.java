@@ -29,11 +29,7 @@ public final class CopySpace {
   }
 
   public synchronized List<WaitingCopy> waiting() {
-    return List.copyOf(waiting.values());
-  }
-
-  private synchronized long claimedBytes() {
-    return claimedBytes;
+    return waiting.values().stream().distinct().toList();
   }
 
   /** The size of a partition's segments here, as far as damage lets it be read. Blocks. */
@@ -69,15 +65,27 @@ public final class CopySpace {
      */
     public boolean tryAcquire(LogId id, long copyBytes, long spareBytes) throws IOException {
       // Read before the free space, so that bytes written in between count twice and not never.
-      long neededBytes = claimedBytes() + copyBytes + spareBytes + LogDirProbe.MIN_FREE_BYTES;
+      long neededBytes = claimedByOthers() + copyBytes + spareBytes + LogDirProbe.MIN_FREE_BYTES;
       if (neededBytes <= directory.usableBytes()) {
         setRemaining(copyBytes);
         return true;
       }
-      synchronized (CopySpace.this) {
-        waiting.put(this, new WaitingCopy(id.topic(), id.partition(), neededBytes));
-      }
+      setWaiting(new WaitingCopy(id.topic(), id.partition(), neededBytes, false));
       return false;
+    }
+
+    /** Gives up the claimed bytes, and lists the copy as waiting. */
+    public void setWaiting(WaitingCopy copy) {
+      synchronized (CopySpace.this) {
+        release();
+        waiting.put(this, copy);
+      }
+    }
+
+    private long claimedByOthers() {
+      synchronized (CopySpace.this) {
+        return claimedBytes - bytes;
+      }
     }
 
     /** Sets how much the copy has yet to write, whether or not that fits. */

@@ -41,7 +41,7 @@ final class DamagedReplicas {
   private final HostedLogs logs;
   private final Partitions partitions;
   private final ReplicaWithdrawals withdrawals;
-  private LogPatcher patcher = (id, dir, background, leader, onDone) -> onDone.accept(false);
+  private LogPatcher patcher = (target, onDone) -> onDone.accept(false);
   private boolean isScheduled;
 
   DamagedReplicas(
@@ -93,18 +93,18 @@ final class DamagedReplicas {
     }
     LogDirectory logDir = logs.logDirOf(id);
     // A copy is measured only after patching has failed.
-    if (logDir == null
-        || slot.damage().isDetached()
-        || slot.damage().isCondemned()
-        || slot.damage().copyBytes() > 0) {
+    if (logDir == null || slot.damage().isDetached() || slot.damage().copyBytes() > 0) {
+
       copy(slot);
     } else if (logs.onlineLogDirs().contains(logDir)) {
       slot.transitionToPatching();
       patcher.patch(
-          id,
-          logDir.directory().directory(id.dirName()),
-          logs.failedIn(logDir).work(),
-          () -> canRecreate(slot) ? requireNonNull(logs.roles().state(id)).leader : -1,
+          new LogPatcher.Target(
+              id,
+              logDir,
+              logs.failedIn(logDir).work(),
+              slot.damage().isCondemned(),
+              () -> canRecreate(slot) ? requireNonNull(logs.roles().state(id)).leader : -1),
           isPatched -> onPatchingEnded(slot, logDir, isPatched));
     }
   }
@@ -128,14 +128,15 @@ final class DamagedReplicas {
     if (slot.state() == SlotState.DAMAGED && mayStart.getAsBoolean()) {
       slot.transitionToMeasuring();
       LogDirectory target = targetOf(slot);
-      if (target == null || (slot.damage().copyBytes() == 0 && logs.logDirOf(id) == null)) {
-        slot.transitionToReplacing(slot.damage()); // there is nothing to measure
+      if (target == null) {
+        slot.transitionToReplacing(slot.damage()); // its log directory is not chosen yet
         setAside(slot, logDirs);
       } else {
         new SpaceForCopy(
                 timers,
                 logs,
                 partitions.slots(),
+                patcher,
                 slot,
                 target,
                 mayStart,
@@ -145,7 +146,10 @@ final class DamagedReplicas {
     }
   }
 
-  /** The assigned log directory if that is online, or else the one that has the files, or null. */
+  /**
+   * The assigned log directory if that is online, or else the only one, or the one that has the
+   * files, or null.
+   */
   private @Nullable LogDirectory targetOf(ReplicaSlot slot) {
     Uuid assigned = logs.roles().directory(requireNonNull(logs.roles().state(slot.id())));
     for (LogDirectory logDir : logs.onlineLogDirs()) {
@@ -153,7 +157,8 @@ final class DamagedReplicas {
         return logDir;
       }
     }
-    return logs.logDirOf(slot.id());
+    List<LogDirectory> online = logs.onlineLogDirs();
+    return online.size() == 1 ? online.get(0) : logs.logDirOf(slot.id());
   }
 
   private boolean canRecreate(ReplicaSlot slot) {
