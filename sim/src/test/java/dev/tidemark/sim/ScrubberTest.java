@@ -659,4 +659,33 @@ class ScrubberTest {
 
     assertThat(gotOnlyASegment(2)).isTrue();
   }
+
+  @Test
+  void comparisonsLeaveTheScrubberItsShareOfTheRate() throws IOException {
+    cluster =
+        new ClusterDriver(
+            26,
+            3,
+            Map.of(
+                "tidemark.scrub.bytes.per.second",
+                "65536",
+                "tidemark.scrub.interval.ms",
+                "1000",
+                "tidemark.replica.compare.interval.ms",
+                "1000"));
+    cluster.create(TOPIC, List.of(1, 2, 3), "retention.ms", "-1");
+    write(1);
+    for (int i = 0; i < 20; i++) {
+      cluster.create("other" + i, List.of(1, 2, 3), "retention.ms", "-1");
+      cluster.awaitResult(cluster.produce(1, "other" + i, -1, 5_000, "v"));
+    }
+    cluster.runForMs(20_000);
+    var intact = segments(1);
+
+    for (int pass = 0; pass < 2; pass++) {
+      damageBatch(1, 0);
+      cluster.runForMs(60_000); // at half of the rate, each log takes two seconds
+      assertThat(segments(1)).isEqualTo(intact);
+    }
+  }
 }

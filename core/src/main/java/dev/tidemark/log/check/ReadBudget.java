@@ -17,6 +17,14 @@ public final class ReadBudget {
         Math.max(Math.min(1, brokerBytesPerSecond), brokerBytesPerSecond / shards);
   }
 
+  /**
+   * Like {@link #chargeMs}, for the one reader that may use half of the rate however much the
+   * others have read. They pause for its reads too, so the total stays within the rate.
+   */
+  public long chargeReservedMs(long bytes) {
+    return Math.min(chargeMs(bytes), 2 * bytes * 1000 / bytesPerSecond);
+  }
+
   public boolean isEnabled() {
     return bytesPerSecond > 0;
   }

@@ -25,7 +25,7 @@ final class ScrubThrottle {
   }
 
   void afterReading(long bytes, Runnable next) {
-    afterMs(1 + reads.chargeMs(Math.max(bytes, MIN_BYTES)), next);
+    afterMs(1 + reads.chargeReservedMs(Math.max(bytes, MIN_BYTES)), next);
   }
 
   void afterMs(long delayMs, Runnable next) {
