@@ -661,6 +661,32 @@ class ScrubberTest {
   }
 
   @Test
+  void aClosedLogIsCopiedFromALeaderThatKnowsNoChecks() throws IOException {
+    start(25, List.of(1, 2, 3));
+    cluster.broker(2).stop();
+    cluster.await(cluster.broker(2)::isStopped);
+    partitionDir(2).delete(FIRST);
+    int tagFromEnd = 23 + TOPIC.length();
+    cluster
+        .cluster()
+        .network
+        .tap(
+            frame -> {
+              if (frame.isRequest(ApiKeys.DESCRIBE_LOG_DIRS)
+                  && frame.from().equals(cluster.broker(2).host())) {
+                // The leader skips an unknown tag, as the first release skips the real one.
+                frame.bytes().put(frame.bytes().limit() - tagFromEnd, Byte.MAX_VALUE);
+              }
+            });
+    cluster.broker(2).start();
+
+    cluster.runForMs(20_000);
+
+    assertThat(cluster.isr(TOPIC)).hasSize(3);
+    assertThat(wasCopied(2)).isTrue();
+  }
+
+  @Test
   void comparisonsLeaveTheScrubberItsShareOfTheRate() throws IOException {
     cluster =
         new ClusterDriver(

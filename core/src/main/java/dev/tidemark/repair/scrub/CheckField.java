@@ -92,6 +92,12 @@ public final class CheckField {
     return new DescribeLogDirsResponseData().setErrorCode(Errors.REPLICA_NOT_AVAILABLE.code());
   }
 
+  /** Whether the broker has ignored the request's field, as the first release does. */
+  static boolean isSkippedIn(ApiMessage response) {
+    return PrivateField.RANGE_CHECK.bytesIn(response) == null
+        && ((DescribeLogDirsResponseData) response).errorCode() == Errors.NONE.code();
+  }
+
   /** Parses the result from a response. Throws with the reason if there is none. */
   public static RangeCheck checkIn(ApiMessage response) throws IOException {
     byte[] json = PrivateField.RANGE_CHECK.bytesIn(response);

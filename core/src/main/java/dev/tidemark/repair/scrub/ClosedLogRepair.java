@@ -242,7 +242,9 @@ final class ClosedLogRepair {
                 target.leader().getAsInt(),
                 query,
                 check -> {
-                  if (check == null || !check.topicId().equals(id.topicId().toString())) {
+                  if (peers.wasUnsupported()) {
+                    end(false);
+                  } else if (check == null || !check.topicId().equals(id.topicId().toString())) {
                     await("its leader, which cannot be read", retry);
                   } else {
                     next.accept(check);

@@ -23,6 +23,7 @@ public final class PeerChecks {
   private final Dialer dialer;
   private final String listener;
   private @Nullable PeerConnection connection;
+  private boolean wasUnsupported;
 
   /** {@code listener} is the name of the inter-broker listener. */
   public PeerChecks(int nodeId, Shard shard, MetadataView view, Dialer dialer, String listener) {
@@ -38,6 +39,7 @@ public final class PeerChecks {
    * unavailable.
    */
   void check(int brokerId, CheckQuery query, Consumer<@Nullable RangeCheck> callback) {
+    wasUnsupported = false;
     BrokerRegistration broker = view.image().cluster().broker(brokerId);
     Endpoint endpoint = broker == null || broker.fenced() ? null : broker.listeners().get(listener);
     if (endpoint == null) {
@@ -60,6 +62,7 @@ public final class PeerChecks {
           @Override
           public void onResponse(ApiMessage response) {
             close();
+            wasUnsupported = CheckField.isSkippedIn(response);
             shard
                 .background()
                 .run(
@@ -74,6 +77,11 @@ public final class PeerChecks {
             callback.accept(null);
           }
         });
+  }
+
+  /** Whether the last check had no result because the broker's release has no checks. */
+  boolean wasUnsupported() {
+    return wasUnsupported;
   }
 
   void close() {
