@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
@@ -185,5 +186,48 @@ class CopySpaceTest {
     setFree(9 * MB);
     cluster.runForMs(15_000);
     assertRepaired("t");
+  }
+
+  @Test
+  void aWaitingCopyDoesNotStartBecauseItsLeaderIsUnreachable() throws IOException {
+    damage(3 * MB, "t");
+    data().delete("t-0");
+    setFree(4 * MB);
+    cluster.cut(1, 3);
+    cluster.runForMs(45_000);
+    cluster.heal();
+    cluster.runForMs(45_000);
+
+    assertThat(waiting()).hasSize(1);
+    assertOthersAreUnharmed();
+  }
+
+  @Test
+  void manyWaitingCopiesOpenFewConnections() throws IOException {
+    int partitions = 200;
+    cluster.create("t", partitions, BROKERS);
+    for (int i = 0; i < partitions; i++) {
+      var request = ClusterDriver.produceRequest("t", -1, 5_000, "v");
+      request.topicData().iterator().next().partitionData().get(0).setIndex(i);
+      cluster.awaitResult(cluster.send(1, ApiKeys.PRODUCE, (short) 9, request, any -> Errors.NONE));
+    }
+    cluster.broker(3).stop();
+    cluster.await(cluster.broker(3)::isStopped);
+    for (int i = 0; i < partitions; i++) {
+      data().delete("t-" + i);
+    }
+    setFree(2 * MB);
+    cluster.broker(3).start();
+    cluster.runForMs(20_000);
+    AtomicInteger requests = new AtomicInteger();
+    cluster
+        .cluster()
+        .network
+        .tap(frame -> requests.addAndGet(frame.isRequest(ApiKeys.DESCRIBE_LOG_DIRS) ? 1 : 0));
+
+    cluster.runForMs(10_000);
+
+    assertThat(requests).hasValueBetween(1, 210);
+    assertThat(waiting()).isNotEmpty();
   }
 }

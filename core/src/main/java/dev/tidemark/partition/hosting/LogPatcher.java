@@ -26,7 +26,11 @@ public interface LogPatcher {
    */
   void patch(Target target, Consumer<Boolean> onDone);
 
-  /** Calls back, possibly immediately, with the size of the leader's log, or 0 if it is unknown. */
+  /**
+   * Calls back, possibly immediately, with the size of the leader's log: 0 if its release reports
+   * none, and -1 if it is unavailable. A later call for the same log and leader may replace this
+   * one.
+   */
   default void measure(LogId id, int leaderId, LongConsumer onSize) {
     onSize.accept(0);
   }

@@ -11,6 +11,7 @@ import dev.tidemark.partition.SlotState;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.metadata.PartitionRegistration;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +41,9 @@ final class SpaceForCopy {
   private final BooleanSupplier mayStart;
   private final Runnable onReplacing;
   private long copyBytes;
+  private long lastLeaderBytes;
+  private boolean isMeasured;
+  private Timers.@Nullable Timer awaitingSize;
   private boolean hasWarned;
 
   SpaceForCopy(
@@ -62,17 +66,36 @@ final class SpaceForCopy {
     this.mayStart = mayStart;
     this.onReplacing = onReplacing;
     this.copyBytes = slot.damage().copyBytes();
+    this.lastLeaderBytes = copyBytes;
   }
 
   private record Result(long copyBytes, boolean fits) {}
 
+  /** Only the first check waits for the leader's size. Later ones use the last that has arrived. */
   void check() {
+    awaitingSize = null;
     if (!mayStart.getAsBoolean()) {
       cancel();
       return;
     }
+    if (isMeasured) {
+      claim(lastLeaderBytes);
+    } else {
+      awaitingSize = timers.schedule(CHECK_INTERVAL_MS, this::check);
+    }
+    leaders.measure(id, Objects.requireNonNull(logs.roles().state(id)).leader, this::onMeasured);
+  }
 
-    leaders.measure(id, Objects.requireNonNull(logs.roles().state(id)).leader, this::claim);
+  private void onMeasured(long leaderBytes) {
+    isMeasured = true;
+    if (leaderBytes >= 0) {
+      lastLeaderBytes = leaderBytes;
+    }
+    if (awaitingSize != null) {
+      awaitingSize.cancel();
+      awaitingSize = null;
+      claim(lastLeaderBytes);
+    }
   }
 
   private void claim(long leaderBytes) {

@@ -22,12 +22,14 @@ public final class ClosedLogRepairs implements LogPatcher {
 
   private final Shard shard;
   private final Supplier<PeerChecks> newPeer;
+  private final LeaderSizes sizes;
   private final Map<LogDirectory, ArrayDeque<Runnable>> turns = new HashMap<>();
   private final Map<LogId, Integer> rangesFound = new HashMap<>();
 
   public ClosedLogRepairs(Shard shard, Supplier<PeerChecks> newPeer) {
     this.shard = shard;
     this.newPeer = newPeer;
+    this.sizes = new LeaderSizes(shard.timers(), newPeer);
   }
 
   @Override
@@ -48,14 +50,7 @@ public final class ClosedLogRepairs implements LogPatcher {
 
   @Override
   public void measure(LogId id, int leaderId, LongConsumer onSize) {
-    newPeer
-        .get()
-        .check(
-            leaderId,
-            new CheckQuery(id.topic(), id.partition(), 0, 0, true),
-            check ->
-                onSize.accept(
-                    check == null || check.source() == null ? 0 : check.source().logBytes()));
+    sizes.measure(id, leaderId, onSize);
   }
 
   /** Counts a damaged range, and returns whether the log has had too many. */
