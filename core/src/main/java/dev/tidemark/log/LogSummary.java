@@ -16,7 +16,9 @@ import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -123,8 +125,20 @@ public final class LogSummary {
     // A new log's segment file is created by the first append. No other file may be missing.
     boolean isActiveUncreated = !foundActive && active.size() == 0;
     return found + (isActiveUncreated ? 1 : 0) == segments.size()
+        && hasSealedIndexes(names)
         && TxnIndexChecksum.unverified(dir, names).isEmpty()
         && !(ManifestFile.isAmong(names) && isOutdatedBy(ManifestFile.read(dir)));
+  }
+
+  /** Only recovery rebuilds a lost index, without which each lookup scans the segment. */
+  private boolean hasSealedIndexes(List<String> names) {
+    Set<String> existing = new HashSet<>(names);
+    return segments.subList(0, segments.size() - 1).stream()
+        .map(SegmentSummary::baseOffset)
+        .allMatch(
+            base ->
+                existing.contains(FileNames.of(base, FileNames.OFFSET_INDEX))
+                    && existing.contains(FileNames.of(base, FileNames.TIME_INDEX)));
   }
 
   /**

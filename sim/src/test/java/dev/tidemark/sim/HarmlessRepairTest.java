@@ -266,4 +266,21 @@ class HarmlessRepairTest {
         .contains("committed")
         .doesNotContain("aborted");
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"00000000000000000000.index", "00000000000000000000.timeindex"})
+  void aLostIndexIsRebuiltAfterACleanShutdown(String name) throws IOException {
+    start(THREE, Map.of());
+    write("key", "x".repeat(5_000));
+    writeSegments(3);
+    stage.stop(List.of(3));
+    byte[] intact = dir(3).readAll(name);
+    dir(3).delete(name);
+
+    stage.start(List.of(3));
+    stage.awaitIsr(THREE);
+
+    assertThat(dir(3).readAll(name)).isNotEmpty().isEqualTo(intact);
+    assertRepairedInPlace();
+  }
 }
