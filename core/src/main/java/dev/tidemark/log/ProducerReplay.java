@@ -52,9 +52,12 @@ final class ProducerReplay {
     return this;
   }
 
-  /** The base offset of the first segment whose transaction index must be refilled. */
-  private long firstRebuiltOffset() {
-    for (int i = 0; fillsTxnIndexes && i < state.segments.count(); i++) {
+  /**
+   * The base offset of the first segment from {@code index} on whose transaction index must be
+   * refilled.
+   */
+  private long firstRebuiltOffset(int index) {
+    for (int i = index; fillsTxnIndexes && i < state.segments.count(); i++) {
       if (state.segments.get(i).isRebuilt()) {
         return state.segments.get(i).baseOffset();
       }
@@ -92,18 +95,43 @@ final class ProducerReplay {
 
   void run(long endOffset) throws IOException {
     state.producers.clear();
-    long from = loadSnapshot(Math.min(endOffset, firstRebuiltOffset()));
+    long from = loadSnapshot(Math.min(endOffset, firstRebuiltOffset(0)));
     long evictedOffset = evictedOffset(endOffset);
     if (evictedOffset >= 0) {
       state.producers.evictThrough(evictedOffset);
     }
     for (int i = Math.max(0, state.segments.floor(from)); i < state.segments.count(); i++) {
       Segment segment = state.segments.get(i);
-      if (segment.baseOffset() < endOffset && from < endOffset) {
+      if (segment.baseOffset() < endOffset && from < endOffset && state.segments.floor(from) <= i) {
         replay(segment, from, endOffset, evictedOffset);
+        if (fillsTxnIndexes && segment.isRebuilt()) {
+          from = Math.max(from, skipAfter(i, endOffset, evictedOffset));
+        }
       }
     }
     state.producers.expire(state.clock.expiryMs(), state.config.producerIdExpirationMs());
+  }
+
+  /**
+   * Continues from the last snapshot before the next rebuilt segment, so that reindexing an old
+   * segment does not read the rest of the log. Returns its offset, or -1 if it skips nothing.
+   */
+  private long skipAfter(int index, long endOffset, long evictedOffset) throws IOException {
+    long offset =
+        state.snapshots.newestAtOrBelow(Math.min(endOffset, firstRebuiltOffset(index + 1)));
+    List<ProducerWindow> windows =
+        offset > state.segments.endOffset(index, Long.MAX_VALUE)
+            ? state.snapshots.load(offset)
+            : null;
+    if (windows == null) {
+      return -1;
+    }
+    state.producers.clear();
+    windows.forEach(state.producers::restore);
+    if (evictedOffset >= 0) {
+      state.producers.evictThrough(evictedOffset);
+    }
+    return offset;
   }
 
   /**

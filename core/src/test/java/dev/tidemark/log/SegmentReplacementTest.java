@@ -10,6 +10,7 @@ import dev.tidemark.log.common.AbortedTxn;
 import dev.tidemark.log.common.AppendOrigin;
 import dev.tidemark.log.common.CorruptLogException;
 import dev.tidemark.log.file.FileNames;
+import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.virtual.DiskFaults.PowerLossError;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -178,5 +179,22 @@ class SegmentReplacementTest {
             .isEqualTo(expected);
       }
     }
+  }
+
+  @Test
+  void reindexingOneSegmentDoesNotReplayAllLaterOnes() throws Exception {
+    own = new LogFixture();
+    PartitionLog log = own.open();
+    for (int i = 0; i < 5; i++) {
+      log.append(Batches.keyed(i, 0, 0, i == 2, 1, "k", "v"), 1, AppendOrigin.COORDINATOR);
+      log.rolls().roll();
+      log.syncs().flushAndWait();
+    }
+    log.close(true);
+    own.dir().delete(FileNames.of(0, FileNames.OFFSET_INDEX));
+    // A replay of this segment would fail, or miss its open transaction.
+    own.overwrite(FileNames.of(2, FileNames.LOG), BatchHeader.MAGIC_AT, (byte) 0);
+
+    assertThat(own.open(new LogOpenOptions(false, 5, 0)).lastStableOffset(5)).isEqualTo(2);
   }
 }
