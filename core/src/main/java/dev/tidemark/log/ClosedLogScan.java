@@ -111,7 +111,9 @@ public final class ClosedLogScan {
   private void startSegment(long baseOffset) throws IOException {
     remaining.remove(baseOffset);
     long endOffset = Math.min(segment.baseOffset(), baseOffset + Integer.MAX_VALUE + 1);
-    int size = (int) Math.min(Integer.MAX_VALUE, dir.size(FileNames.of(baseOffset, FileNames.LOG)));
+    String name = FileNames.of(baseOffset, FileNames.LOG);
+    // A replacement deletes the segments below the leader's log start offset.
+    int size = dir.exists(name) ? (int) Math.min(Integer.MAX_VALUE, dir.size(name)) : 0;
     segment = new SegmentView(dir, baseOffset, endOffset, size, ByteBuffer.allocate(0));
     position = 0;
     nextOffset = baseOffset;

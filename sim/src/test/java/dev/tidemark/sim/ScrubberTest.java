@@ -660,6 +660,26 @@ class ScrubberTest {
     assertThat(gotOnlyASegment(2)).isTrue();
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {15, 25})
+  void aLostSegmentThatTheLeaderHasDeletedNeedsNoCopy(int startOffset) throws IOException {
+    start(24, List.of(1, 2, 3));
+    cluster.broker(2).stop();
+    cluster.await(cluster.broker(2)::isStopped);
+    partitionDir(2).delete("00000000000000000011.log");
+    assertThat(segments(2)).hasSize(2);
+    LinkedClusters.deleteRecords(cluster, TOPIC, startOffset);
+    cluster.broker(2).start();
+
+    cluster.runForMs(20_000);
+
+    assertThat(wasCopied(2)).isFalse();
+    assertThat(cluster.isr(TOPIC)).hasSize(3);
+    assertThat(cluster.role(2, TOPIC).log().logStartOffset()).isEqualTo(startOffset);
+    assertThat(offsets(2)).filteredOn(one -> one >= startOffset).hasSize(RECORDS - startOffset);
+    assertThat(cluster.snapshot(1).differences()).isEmpty();
+  }
+
   @Test
   void aClosedLogIsCopiedFromALeaderThatKnowsNoChecks() throws IOException {
     start(25, List.of(1, 2, 3));

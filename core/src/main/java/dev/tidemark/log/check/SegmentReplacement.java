@@ -9,6 +9,7 @@ import dev.tidemark.log.manifest.CompactionState;
 import dev.tidemark.log.manifest.LogEdit;
 import dev.tidemark.log.manifest.ManifestFile;
 import dev.tidemark.log.manifest.ReplicaManifest;
+import dev.tidemark.log.segment.Segment;
 import dev.tidemark.log.segment.SegmentMarkers;
 import dev.tidemark.log.segment.StoredBatchRules;
 import dev.tidemark.log.segment.TxnIndexChecksum;
@@ -79,12 +80,21 @@ public final class SegmentReplacement {
   /**
    * Adds the source's next undamaged part, and swaps the segment in after the last one.
    *
-   * @return why the source cannot supply the segment, in which case the log is unchanged
+   * @return why the source cannot supply the segment, in which case the log keeps all records that
+   *     the source has not deleted
    */
   public Optional<String> add(RangeCheck part, int sourceId) throws IOException {
     BatchSource source = part.source();
     if (source == null) {
       return Optional.of("it runs an earlier release");
+    }
+    if (part.logStartOffset() > nextOffset && sharesStart(source, part.logStartOffset())) {
+      boolean isAllDeleted = part.logStartOffset() >= range.endOffset();
+      deleteBelow(isAllDeleted ? range.endOffset() : range.baseOffset());
+      if (isAllDeleted) {
+        nextOffset = range.endOffset();
+        return Optional.empty();
+      }
     }
     String obstacle = obstacleIn(part, source);
     if (obstacle != null) {
@@ -103,6 +113,29 @@ public final class SegmentReplacement {
       swapIn(source);
     }
     return Optional.empty();
+  }
+
+  /** Whether the source once had this log's records below its log start offset. */
+  private boolean sharesStart(BatchSource source, long theirStartOffset) {
+    int epoch = epochs.epochForOffset(theirStartOffset);
+    return epoch != LeaderEpochs.NONE
+        && epoch == LeaderEpochs.of(source.epochs()).epochForOffset(theirStartOffset);
+  }
+
+  /**
+   * Deletes segments that the source has deleted, as any follower does, and the parts so far. The
+   * oldest go first, so that a crash leaves no new hole.
+   */
+  private void deleteBelow(long offset) throws IOException {
+    NavigableSet<Long> expected = SegmentMarkers.offsetsIn(dir.list(), SegmentMarkers.SEGMENT);
+    expected.addAll(segments);
+    for (long baseOffset : expected.headSet(offset)) {
+      Segment.markDeleted(dir, baseOffset);
+    }
+    dir.sync();
+    segments.headSet(offset).clear();
+    bytes = 0;
+    writtenEndOffset = range.baseOffset();
   }
 
   private @Nullable String obstacleIn(RangeCheck part, BatchSource source) {
