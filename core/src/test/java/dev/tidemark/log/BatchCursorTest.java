@@ -78,4 +78,22 @@ class BatchCursorTest {
       flip(FileNames.OFFSET_INDEX, bit);
     }
   }
+
+  @Test
+  void aFlippedPositionInTheIndexCausesNoScanFromTheStart() throws Exception {
+    LogFixture large = new LogFixture();
+    PartitionLog other = large.open();
+    for (int i = 0; i < 40; i++) {
+      large.append(other, 5, "x".repeat(5_000));
+    }
+    other.rolls().roll();
+    Segment first = other.state().segments.first();
+    first.close();
+    large.overwrite(first.name(), BatchHeader.MAGIC_AT, (byte) 0); // fails such a scan
+    large.overwrite(FileNames.of(0, FileNames.OFFSET_INDEX), 19 * 8 + 4, (byte) 1);
+
+    for (int offset = 39; offset > 1; offset--) {
+      assertThat(first.checkedPositionOf(offset)).isEqualTo(offset * (first.size() / 40));
+    }
+  }
 }

@@ -29,7 +29,12 @@ public final class OffsetIndex {
 
   /** The position of the last indexed batch that ends at or before {@code offset}, or 0. */
   public int positionBefore(long offset) throws IOException {
-    int entry = entries.floor(OFFSET, offset - baseOffset);
+    return positionBefore(offset, 0);
+  }
+
+  /** Likewise, but that many entries earlier. */
+  int positionBefore(long offset, int skippedEntries) throws IOException {
+    int entry = entries.floor(OFFSET, offset - baseOffset) - skippedEntries;
     return entry < 0 ? 0 : entries.intAt(entry, Integer.BYTES);
   }
 
@@ -41,7 +46,12 @@ public final class OffsetIndex {
 
   /** Whether an entry says that the batch at {@code position} ends with {@code lastOffset}. */
   boolean contains(long lastOffset, int position) throws IOException {
-    int entry = entries.floor(POSITION, position);
+    // One damaged entry can mislead the search by one field for many others.
+    return matches(entries.floor(POSITION, position), lastOffset, position)
+        || matches(entries.floor(OFFSET, lastOffset - baseOffset), lastOffset, position);
+  }
+
+  private boolean matches(int entry, long lastOffset, int position) throws IOException {
     return entry >= 0
         && entries.intAt(entry, Integer.BYTES) == position
         && baseOffset + entries.intAt(entry, 0) == lastOffset;

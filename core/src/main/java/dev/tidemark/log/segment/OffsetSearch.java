@@ -2,6 +2,7 @@ package dev.tidemark.log.segment;
 
 import dev.tidemark.log.common.CorruptLogException;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the first batch of a segment that ends at or after an offset. A damaged index makes a
@@ -23,8 +24,7 @@ public final class OffsetSearch {
    * damage that would make a reader skip records or get the wrong ones.
    */
   public static SegmentBoundary find(Segment segment, long offset) throws IOException {
-    BatchCursor cursor =
-        segment.cursorOnIndexed(segment.offsetIndex().positionBefore(checkedLookupOffset(offset)));
+    BatchCursor cursor = cursorBefore(segment, checkedLookupOffset(offset));
     int previous = -1;
     if (cursor != null && cursor.nextOffset() <= offset) {
       previous = (int) cursor.position();
@@ -53,9 +53,17 @@ public final class OffsetSearch {
     return found;
   }
 
+  /** Tries two index entries, so that one damaged entry or batch causes no scan from the start. */
+  private static @Nullable BatchCursor cursorBefore(Segment segment, long offset)
+      throws IOException {
+    OffsetIndex index = segment.offsetIndex();
+    BatchCursor nearest = segment.cursorOnIndexed(index.positionBefore(offset));
+    return nearest != null ? nearest : segment.cursorOnIndexed(index.positionBefore(offset, 1));
+  }
+
   /** The position of that batch, for a caller that must get past damaged offsets. */
   static int findUnchecked(Segment segment, long offset) throws IOException {
-    BatchCursor indexed = segment.cursorOnIndexed(segment.offsetIndex().positionBefore(offset));
+    BatchCursor indexed = cursorBefore(segment, offset);
     int start =
         indexed == null || indexed.header().baseOffset() > offset ? 0 : (int) indexed.position();
     BatchScanner scanner =
