@@ -659,4 +659,79 @@ class ScrubberTest {
 
     assertThat(gotOnlyASegment(2)).isTrue();
   }
+
+  @ParameterizedTest
+  @ValueSource(ints = {15, 25})
+  void aLostSegmentThatTheLeaderHasDeletedNeedsNoCopy(int startOffset) throws IOException {
+    start(24, List.of(1, 2, 3));
+    cluster.broker(2).stop();
+    cluster.await(cluster.broker(2)::isStopped);
+    partitionDir(2).delete("00000000000000000011.log");
+    assertThat(segments(2)).hasSize(2);
+    LinkedClusters.deleteRecords(cluster, TOPIC, startOffset);
+    cluster.broker(2).start();
+
+    cluster.runForMs(20_000);
+
+    assertThat(wasCopied(2)).isFalse();
+    assertThat(cluster.isr(TOPIC)).hasSize(3);
+    assertThat(cluster.role(2, TOPIC).log().logStartOffset()).isEqualTo(startOffset);
+    assertThat(offsets(2)).filteredOn(one -> one >= startOffset).hasSize(RECORDS - startOffset);
+    assertThat(cluster.snapshot(1).differences()).isEmpty();
+  }
+
+  @Test
+  void aClosedLogIsCopiedFromALeaderThatKnowsNoChecks() throws IOException {
+    start(25, List.of(1, 2, 3));
+    cluster.broker(2).stop();
+    cluster.await(cluster.broker(2)::isStopped);
+    partitionDir(2).delete(FIRST);
+    int tagFromEnd = 23 + TOPIC.length();
+    cluster
+        .cluster()
+        .network
+        .tap(
+            frame -> {
+              if (frame.isRequest(ApiKeys.DESCRIBE_LOG_DIRS)
+                  && frame.from().equals(cluster.broker(2).host())) {
+                // The leader skips an unknown tag, as the first release skips the real one.
+                frame.bytes().put(frame.bytes().limit() - tagFromEnd, Byte.MAX_VALUE);
+              }
+            });
+    cluster.broker(2).start();
+
+    cluster.runForMs(20_000);
+
+    assertThat(cluster.isr(TOPIC)).hasSize(3);
+    assertThat(wasCopied(2)).isTrue();
+  }
+
+  @Test
+  void comparisonsLeaveTheScrubberItsShareOfTheRate() throws IOException {
+    cluster =
+        new ClusterDriver(
+            26,
+            3,
+            Map.of(
+                "tidemark.scrub.bytes.per.second",
+                "65536",
+                "tidemark.scrub.interval.ms",
+                "1000",
+                "tidemark.replica.compare.interval.ms",
+                "1000"));
+    cluster.create(TOPIC, List.of(1, 2, 3), "retention.ms", "-1");
+    write(1);
+    for (int i = 0; i < 20; i++) {
+      cluster.create("other" + i, List.of(1, 2, 3), "retention.ms", "-1");
+      cluster.awaitResult(cluster.produce(1, "other" + i, -1, 5_000, "v"));
+    }
+    cluster.runForMs(20_000);
+    var intact = segments(1);
+
+    for (int pass = 0; pass < 2; pass++) {
+      damageBatch(1, 0);
+      cluster.runForMs(60_000); // at half of the rate, each log takes two seconds
+      assertThat(segments(1)).isEqualTo(intact);
+    }
+  }
 }
