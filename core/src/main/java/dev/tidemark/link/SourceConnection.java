@@ -30,11 +30,14 @@ final class SourceConnection {
   /** The timeout of every request but Fetch. It includes the TLS and SASL handshakes. */
   static final long TIMEOUT_MS = 10_000;
 
-  /** The versions that a link can use. The lowest are those of Kafka 2.3. */
+  /**
+   * The versions that a link can use. The lowest are the first with leader epochs. Fetch also needs
+   * zstd, and OffsetForLeaderEpoch must be open to consumers, as it is from Kafka 2.3 on.
+   */
   private enum Api {
     METADATA(ApiKeys.METADATA, 7, 12),
-    FETCH(ApiKeys.FETCH, 11, 16),
-    LIST_OFFSETS(ApiKeys.LIST_OFFSETS, 5, 7),
+    FETCH(ApiKeys.FETCH, 10, 16),
+    LIST_OFFSETS(ApiKeys.LIST_OFFSETS, 4, 7),
     OFFSET_FOR_LEADER_EPOCH(ApiKeys.OFFSET_FOR_LEADER_EPOCH, 3, 4);
 
     final ApiKeys key;
@@ -62,6 +65,7 @@ final class SourceConnection {
     this.link = link;
     this.address = broker.host() + ":" + broker.port();
     this.peer = new PeerConnection(dialer, timers, clientId, broker.host(), broker.port());
+    peer.negotiateSaslVersions();
     peer.whenLost(() -> isChecked = false);
   }
 
@@ -133,11 +137,12 @@ final class SourceConnection {
       if (supported == null
           || supported.maxVersion() < api.lowest
           || supported.minVersion() > api.highest) {
+        String offered =
+            supported == null ? "none" : supported.minVersion() + " to " + supported.maxVersion();
         failWaiting(
-            new MirrorProblem(
-                Kind.WRONG_SOURCE,
-                "%s supports none of the versions %d to %d of %s. A source must be a broker of Kafka 2.3 or later."
-                    .formatted(address, api.lowest, api.highest, api.key.name)));
+            unsupported(
+                "none of the versions %d to %d of %s (it offers %s)"
+                    .formatted(api.lowest, api.highest, api.key.name, offered)));
         return;
       }
       versions.put(api.key, (short) Math.min(api.highest, supported.maxVersion()));
@@ -181,7 +186,17 @@ final class SourceConnection {
     return taken;
   }
 
+  private MirrorProblem unsupported(String what) {
+    return new MirrorProblem(
+        Kind.WRONG_SOURCE,
+        "%s supports %s. A source must be a broker of Kafka 2.3 or later. Upgrade it, or copy its topics with MirrorMaker 2."
+            .formatted(address, what));
+  }
+
   private MirrorProblem problemOf(PeerConnection.Failure failure) {
+    if (peer.lacksSaslVersions()) {
+      return unsupported("no usable version of SaslAuthenticate");
+    }
     if (peer.wasRejected()) {
       return new MirrorProblem(
           Kind.UNAUTHORIZED,

@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
 import javax.security.sasl.SaslClient;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
@@ -34,16 +36,22 @@ final class PeerAuthentication {
     void onAuthenticated();
 
     void onRejected(String reason);
+
+    /** The peer lacks the SASL requests, or their versions. */
+    void onUnsupported();
   }
 
   private final SaslDialer dialer;
   private final String host;
   private final Channel channel;
+  private boolean needsVersions;
+  private short authenticateVersion = AUTHENTICATE_VERSION;
   private boolean running;
   private long reauthAtMs = Long.MIN_VALUE;
   private @Nullable SaslClient client; // used by one background step at a time
 
-  PeerAuthentication(SaslDialer dialer, String host, Channel channel) {
+  PeerAuthentication(SaslDialer dialer, String host, boolean negotiates, Channel channel) {
+    this.needsVersions = negotiates;
     this.dialer = dialer;
     this.host = host;
     this.channel = channel;
@@ -57,13 +65,37 @@ final class PeerAuthentication {
     if (!running && dialer.clock().monotonicMs() >= reauthAtMs) {
       running = true;
       client = null;
-      channel.exchange(
-          ApiKeys.SASL_HANDSHAKE,
-          HANDSHAKE_VERSION,
-          new SaslHandshakeRequestData().setMechanism(dialer.login().mechanism()),
-          response -> onHandshake((SaslHandshakeResponseData) response));
+      if (needsVersions) {
+        channel.exchange(
+            ApiKeys.API_VERSIONS,
+            (short) 0,
+            new ApiVersionsRequestData(),
+            response -> onVersions((ApiVersionsResponseData) response));
+      } else {
+        sendHandshake();
+      }
     }
     return !running;
+  }
+
+  private void onVersions(ApiVersionsResponseData response) {
+    var supported = response.apiKeys().find(ApiKeys.SASL_AUTHENTICATE.id);
+    // Version 1 of the handshake only announces that SaslAuthenticate follows (KIP-152).
+    if (supported == null || supported.minVersion() > AUTHENTICATE_VERSION) {
+      channel.onUnsupported();
+      return;
+    }
+    needsVersions = false;
+    authenticateVersion = (short) Math.min(AUTHENTICATE_VERSION, supported.maxVersion());
+    sendHandshake();
+  }
+
+  private void sendHandshake() {
+    channel.exchange(
+        ApiKeys.SASL_HANDSHAKE,
+        HANDSHAKE_VERSION,
+        new SaslHandshakeRequestData().setMechanism(dialer.login().mechanism()),
+        response -> onHandshake((SaslHandshakeResponseData) response));
   }
 
   private void onHandshake(SaslHandshakeResponseData response) {
@@ -101,7 +133,7 @@ final class PeerAuthentication {
   private void send(byte[] token) {
     channel.exchange(
         ApiKeys.SASL_AUTHENTICATE,
-        AUTHENTICATE_VERSION,
+        authenticateVersion,
         new SaslAuthenticateRequestData().setAuthBytes(token),
         response -> onChallenge((SaslAuthenticateResponseData) response));
   }

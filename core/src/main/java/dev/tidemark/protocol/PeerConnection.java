@@ -39,6 +39,8 @@ public final class PeerConnection implements AutoCloseable {
   private @Nullable PeerTraffic traffic;
   private @Nullable String failureReason;
   private boolean wasRejected;
+  private boolean negotiatesSasl;
+  private boolean lacksSaslVersions;
   private int correlationId;
   private boolean closed;
 
@@ -84,6 +86,16 @@ public final class PeerConnection implements AutoCloseable {
    */
   public void whenLost(Runnable action) {
     whenLost = action;
+  }
+
+  /** Asks for the API versions before authenticating, for a peer that may not be Tidemark. */
+  public void negotiateSaslVersions() {
+    negotiatesSasl = true;
+  }
+
+  /** Whether the last attempt to connect found no common version of the SASL requests. */
+  public boolean lacksSaslVersions() {
+    return lacksSaslVersions;
   }
 
   /** Counts this connection's traffic from now on. */
@@ -135,6 +147,7 @@ public final class PeerConnection implements AutoCloseable {
     if (current == null) {
       failureReason = null;
       wasRejected = false;
+      lacksSaslVersions = false;
       link = new Link();
       dialer.connect(host, port, timeoutMs, link);
     } else {
@@ -280,7 +293,9 @@ public final class PeerConnection implements AutoCloseable {
   private final class Link
       implements Dialer.Attempt, Connection.Listener, PeerAuthentication.Channel {
     private final @Nullable PeerAuthentication authentication =
-        dialer instanceof SaslDialer sasl ? new PeerAuthentication(sasl, host, this) : null;
+        dialer instanceof SaslDialer sasl
+            ? new PeerAuthentication(sasl, host, negotiatesSasl, this)
+            : null;
     private @Nullable Connection connection;
     private @Nullable Consumer<ByteBuffer> onSaslResponse;
     private boolean established;
@@ -326,6 +341,14 @@ public final class PeerConnection implements AutoCloseable {
       if (isCurrent()) {
         established = true;
         List.copyOf(inFlight).forEach(this::write);
+      }
+    }
+
+    @Override
+    public void onUnsupported() {
+      if (isCurrent()) {
+        lacksSaslVersions = true;
+        failAll(Failure.DISCONNECTED);
       }
     }
 

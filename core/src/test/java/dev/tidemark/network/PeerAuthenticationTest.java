@@ -2,6 +2,8 @@ package dev.tidemark.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.env.Connection;
+import dev.tidemark.env.InboundFrame;
 import dev.tidemark.metrics.RequestMetrics;
 import dev.tidemark.protocol.PeerConnection;
 import dev.tidemark.protocol.SaslDialer;
@@ -14,11 +16,14 @@ import dev.tidemark.virtual.VirtualNetwork;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One node's connection to another node's SASL listener, in virtual time. */
 class PeerAuthenticationTest {
@@ -32,11 +37,13 @@ class PeerAuthenticationTest {
   private final Passwords passwords = new Passwords();
   private final List<String> outcomes = new ArrayList<>();
   private int connections;
+  private final ApiVersionsResponseData versions = new ApiVersionsResponseData();
 
   private PeerConnection connect(String protocol, String password) {
     HandlerRegistry handlers =
         new HandlerRegistry(null)
             .add(ApiKeys.FIND_COORDINATOR, AccessRule.OPEN, this::echoLater)
+            .add(ApiKeys.API_VERSIONS, AccessRule.OPEN, request -> request.respond(versions))
             .add(ApiKeys.SASL_HANDSHAKE, AccessRule.OPEN, new NoSaslHandler())
             .add(ApiKeys.SASL_AUTHENTICATE, AccessRule.OPEN, new NoSaslHandler());
     SaslListener sasl =
@@ -53,11 +60,38 @@ class PeerAuthenticationTest {
         protocol,
         connection -> {
           connections++;
-          return new ClientConnection(connection, far, handlers, metrics, log, sasl, null);
+          return closingAtNewerVersions(
+              new ClientConnection(connection, far, handlers, metrics, log, sasl, null));
         });
     var login = Passwords.login("node", password);
     var dialer = new SaslDialer(new VirtualDialer(near), login, near.background(), near.clock());
     return new PeerConnection(dialer, near.timers(), "node-1", "far", PORT);
+  }
+
+  private Connection.Listener closingAtNewerVersions(Connection.Listener peer) {
+    return new Connection.Listener() {
+      @Override
+      public void onFrame(Connection connection, InboundFrame frame) {
+        var header = frame.buffer().duplicate();
+        var offered = versions.apiKeys().find(header.getShort());
+        if (offered != null && header.getShort() > offered.maxVersion()) {
+          frame.release();
+          connection.close();
+        } else {
+          peer.onFrame(connection, frame);
+        }
+      }
+
+      @Override
+      public void onDrained(Connection connection) {
+        peer.onDrained(connection);
+      }
+
+      @Override
+      public void onClosed(Connection connection) {
+        peer.onClosed(connection);
+      }
+    };
   }
 
   private void echoLater(Request request) {
@@ -125,5 +159,35 @@ class PeerAuthenticationTest {
     scheduler.runForMs(1_000);
 
     assertThat(outcomes).containsExactly("DISCONNECTED");
+  }
+
+  @ParameterizedTest
+  @ValueSource(shorts = {0, 1, 2, 9})
+  void theVersionOfSaslAuthenticateIsNegotiated(short highest) {
+    versions
+        .apiKeys()
+        .add(
+            new ApiVersionsResponseData.ApiVersion()
+                .setApiKey(ApiKeys.SASL_AUTHENTICATE.id)
+                .setMaxVersion(highest));
+    PeerConnection peer = connect("SASL_PLAINTEXT", "node-secret");
+    peer.negotiateSaslVersions();
+
+    send(peer, 0);
+    scheduler.runForMs(1_000);
+
+    assertThat(outcomes).containsExactly("User:node 0");
+  }
+
+  @Test
+  void aPeerWithoutSaslAuthenticateIsNotTakenForAWrongPassword() {
+    PeerConnection peer = connect("SASL_PLAINTEXT", "node-secret");
+    peer.negotiateSaslVersions();
+
+    send(peer, 0);
+    scheduler.runForMs(1_000);
+
+    assertThat(peer.lacksSaslVersions()).isTrue();
+    assertThat(peer.wasRejected()).isFalse();
   }
 }
