@@ -82,6 +82,7 @@ final class Mirror implements LeaderObserver {
   private @Nullable SourceBroker broker;
   private EpochComparison comparison;
   private final MirrorAppender appender;
+  private final LegacyConversion conversion;
   private final SourceReadPoints points = new SourceReadPoints();
 
   /** The highest source epoch seen. A deposed leader may still answer in a lower one. */
@@ -107,6 +108,7 @@ final class Mirror implements LeaderObserver {
     this.startMs = nowMs();
     this.sourceEpoch = log.epochs().latestEpoch();
     this.appender = new MirrorAppender(leader, partition, points::forgetHorizon);
+    this.conversion = new LegacyConversion(log, source.context().shard().background());
     this.comparison = new EpochComparison(log, -1);
   }
 
@@ -267,21 +269,9 @@ final class Mirror implements LeaderObserver {
     if (failsWith(error)) {
       return;
     }
-    int asked = comparison.nextEpoch();
-    EpochEnd compactedBelow = appender.compactedBelow();
-    if (end.epoch() < 0 || end.epoch() > asked || end.endOffsetExclusive() < 0) {
-      diverge("The source does not know leader epoch %d of %s.".formatted(asked, partition));
-    } else if (asked == sourceEpoch && end.endOffsetExclusive() < comparison.endOffset()) {
-      diverge(
-          "%s ends at offset %d at the source, which had sent offsets up to %d in the same leader epoch."
-              .formatted(partition, end.endOffsetExclusive(), comparison.endOffset() - 1));
-    } else if (compactedBelow != null
-        && asked == compactedBelow.epoch()
-        && asked < sourceEpoch
-        && end.endOffsetExclusive() < compactedBelow.endOffsetExclusive()) {
-      diverge(
-          "The source has lost %s from offset %d on, and may have compacted away the values that those records replaced before they were copied."
-              .formatted(partition, end.endOffsetExclusive()));
+    String conflict = comparison.conflictWith(end, sourceEpoch, appender.compactedBelow());
+    if (conflict != null) {
+      diverge(conflict);
     } else {
       comparison.onSourceEnd(end);
       transitionTo(State.COMPARING);
@@ -364,6 +354,10 @@ final class Mirror implements LeaderObserver {
     return state == State.VERIFYING || (state == State.COPYING && appender.isReady());
   }
 
+  boolean isConverting() {
+    return conversion.isRunning();
+  }
+
   long fetchOffset() {
     if (state == State.COPYING) {
       return appender.fetchOffset();
@@ -394,20 +388,43 @@ final class Mirror implements LeaderObserver {
       sourceStartOffset =
           mustRestart ? sourceStartOffset : Math.max(sourceStartOffset, data.logStartOffset());
     }
-    if (SourceBatches.startsWithOldFormat(records)) {
-      diverge("%s has records from before Kafka 0.11 at the source.".formatted(partition));
-    } else if (state == State.VERIFYING) {
-      verify(SourceBatches.first(records));
+    long startOffset =
+        state == State.COPYING
+            ? Math.min(fetchOffset(), log.logEndOffset())
+            : lastKeptBatch == null ? -1 : lastKeptBatch.baseOffset();
+    if (startOffset >= 0 && LegacyConversion.isNeeded(records)) {
+      SourceBroker waiting = requireNonNull(broker);
+      conversion.start(
+          ticket(),
+          requireNonNull(records),
+          startOffset,
+          batches -> onBatches(batches, true),
+          () -> {
+            waiting.wake();
+            wakeBroker();
+          });
+    } else {
+      onBatches(records, false);
+    }
+  }
+
+  private void onBatches(@Nullable ByteBuffer records, boolean areConverted) {
+    if (state == State.VERIFYING) {
+      verify(SourceBatches.first(records), areConverted);
     } else {
       copy(records);
     }
   }
 
-  private void verify(@Nullable BatchHeader first) {
+  private void verify(@Nullable BatchHeader first, boolean isConverted) {
     if (leader.isDraining() || (lastKeptBatch != null && first == null)) {
       return; // a new leader's high watermark may still be below the batch
     }
-    if (lastKeptBatch != null && SourceBatches.contradicts(requireNonNull(first), lastKeptBatch)) {
+    if (lastKeptBatch != null
+        && (isConverted
+            ? SourceBatches.convertedContradicts(
+                requireNonNull(first), lastKeptBatch, log.config().compact())
+            : SourceBatches.contradicts(requireNonNull(first), lastKeptBatch))) {
       diverge(
           "The source has another batch at offset %d of %s."
               .formatted(keptEndOffset - 1, partition));

@@ -1,6 +1,7 @@
 package dev.tidemark.link;
 
 import dev.tidemark.protocol.batch.BatchHeader;
+import dev.tidemark.protocol.batch.LegacyBatches;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,15 +22,9 @@ final class SourceBatches {
     return batch.magic() == BatchHeader.MAGIC_V2
             && batch.sizeInBytes() >= BatchHeader.SIZE
             && batch.sizeInBytes() <= records.limit() - position
+            && !LegacyBatches.isAt(records, position)
         ? batch
         : null;
-  }
-
-  /** Whether the records start with a message set of Kafka 0.10 or earlier, which has no epoch. */
-  static boolean startsWithOldFormat(@Nullable ByteBuffer records) {
-    return records != null
-        && records.remaining() > BatchHeader.MAGIC_AT
-        && records.get(records.position() + BatchHeader.MAGIC_AT) < BatchHeader.MAGIC_V2;
   }
 
   /**
@@ -62,6 +57,14 @@ final class SourceBatches {
         || source.lastOffset() != local.lastOffset()
         || source.leaderEpoch() != local.leaderEpoch()
         || (isOriginal(source) && isOriginal(local) && source.crc() != local.crc());
+  }
+
+  /** Like {@link #contradicts}, for a converted batch. Compaction also moves both of its ends. */
+  static boolean convertedContradicts(BatchHeader source, BatchHeader local, boolean isCompacted) {
+    if (source.baseOffset() != local.baseOffset() || source.lastOffset() != local.lastOffset()) {
+      return !isCompacted && source.baseOffset() <= local.lastOffset();
+    }
+    return isOriginal(source) && isOriginal(local) && source.crc() != local.crc();
   }
 
   /** Whether the complete batches lack a record that should follow {@code endOffset}. */

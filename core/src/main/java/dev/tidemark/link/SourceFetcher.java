@@ -53,7 +53,10 @@ final class SourceFetcher {
   }
 
   void maybeSend() {
-    if (isBusy || mirrors.stream().noneMatch(Mirror::wantsFetch)) {
+    // Waiting for conversions bounds their memory to one response.
+    if (isBusy
+        || mirrors.stream().noneMatch(Mirror::wantsFetch)
+        || mirrors.stream().anyMatch(Mirror::isConverting)) {
       return;
     }
     long nowMs = shard.clock().monotonicMs();

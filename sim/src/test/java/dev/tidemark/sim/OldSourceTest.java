@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.tidemark.link.MirrorProblem;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Map;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.TimestampType;
@@ -18,6 +19,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A mirror of a source with old API versions or message formats. */
 class OldSourceTest {
@@ -26,7 +29,7 @@ class OldSourceTest {
 
   @BeforeEach
   void start() throws IOException {
-    mirror = new ClusterDriver(1, 3);
+    mirror = new ClusterDriver(1, 3, Map.of("log.retention.check.interval.ms", "1000"));
     source = new OldBroker(mirror);
   }
 
@@ -53,7 +56,10 @@ class OldSourceTest {
         () ->
             ALL.stream()
                 .filter(id -> mirror.broker(id).isRunning())
-                .allMatch(id -> mirror.highWatermark(id, TOPIC) == source.endOffset()));
+                .allMatch(
+                    id ->
+                        mirror.role(id, TOPIC) != null
+                            && mirror.highWatermark(id, TOPIC) == source.endOffset()));
   }
 
   private @Nullable MirrorProblem problem() {
@@ -86,5 +92,76 @@ class OldSourceTest {
 
     assertThat(problem().message())
         .contains("OffsetForLeaderEpoch (it offers 0 to 2)", "Kafka 2.3 or later");
+  }
+
+  private void changeLeader() {
+    mirror.broker(1).kill();
+    mirror.await(() -> mirror.leads(2, TOPIC));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"NONE", "LZ4"})
+  void oldMessagesKeepTheirOffsetsThroughGapsAndALeaderChange(CompressionType codec)
+      throws IOException {
+    source.maxFetchBytes = 200;
+    source.startOffset = 1;
+    add(0, codec, "a", 0, 1, 3);
+    add(1, codec, "b", 6, 8);
+    source.createMirror();
+    awaitCopy();
+
+    changeLeader();
+    add(2, codec, "c", 9);
+    add(1, codec, "d", 10);
+    mirror.broker(1).start();
+    awaitCopy();
+    LinkedClusters.setState(mirror, TOPIC, "writable");
+    mirror.runForMs(35_000); // retention must not take a missing timestamp for an old one
+
+    for (int id : ALL) {
+      assertThat(records(mirror, id, TOPIC)).startsWith("1:a", "3:a", "6:b", "8:b", "9:c", "10:d");
+    }
+  }
+
+  @Test
+  void aSetThatTheSourceHasCompactedSinceIsNoDifference() {
+    add(1, CompressionType.GZIP, "a", 0, 1, 2);
+    source.createMirror("cleanup.policy", "compact");
+    awaitCopy();
+    add(1, CompressionType.GZIP, "a", 1, 2);
+
+    changeLeader();
+    add(1, CompressionType.GZIP, "b", 3);
+
+    awaitCopy();
+  }
+
+  @Test
+  void aReplacedOldMessageStopsTheMirror() {
+    add(0, CompressionType.NONE, "a", 0);
+    source.createMirror();
+    awaitCopy();
+    add(0, CompressionType.NONE, "other", 0);
+
+    changeLeader();
+    mirror.runForMs(2_000);
+
+    assertThat(problem().message()).contains("another batch at offset 0");
+  }
+
+  @Test
+  void aDamagedMessageIsFetchedAgain() {
+    add(1, CompressionType.NONE, "a", 0);
+    ByteBuffer message = source.batches.get(0L);
+    message.put(message.limit() - 1, (byte) 'x');
+    source.createMirror();
+    mirror.runForMs(3_000);
+    mirror.await(() -> mirror.broker(1).insight().mirror(TOPIC, 0).problem() != null);
+    assertThat(problem().message()).contains("Cannot convert");
+    assertThat(mirror.endOffset(1, TOPIC)).isZero();
+
+    add(1, CompressionType.NONE, "a", 0);
+
+    awaitCopy();
   }
 }
