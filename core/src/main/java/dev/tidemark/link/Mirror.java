@@ -506,6 +506,11 @@ final class Mirror implements LeaderObserver {
   }
 
   @Override
+  public int caughtUpEpoch() {
+    return state == State.COPYING && log.logEndOffset() >= sourceHighWatermark ? sourceEpoch : -1;
+  }
+
+  @Override
   public void onFirstFetch() {
     points.forgetHorizon(); // as a deposed leader, the follower may have copied until now
   }

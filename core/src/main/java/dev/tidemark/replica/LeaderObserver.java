@@ -40,4 +40,12 @@ public interface LeaderObserver {
   default long sourceHorizon() {
     return 0;
   }
+
+  /**
+   * For an observer that fills the log from a source: the source's leader epoch if the log has all
+   * that it last reported as committed, otherwise -1.
+   */
+  default int caughtUpEpoch() {
+    return -1;
+  }
 }

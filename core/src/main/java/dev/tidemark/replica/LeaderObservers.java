@@ -63,6 +63,11 @@ final class LeaderObservers implements LeaderObserver {
   }
 
   @Override
+  public int caughtUpEpoch() {
+    return Arrays.stream(all).mapToInt(LeaderObserver::caughtUpEpoch).max().orElse(-1);
+  }
+
+  @Override
   public void onFirstFetch() {
     for (LeaderObserver observer : all) {
       observer.onFirstFetch();

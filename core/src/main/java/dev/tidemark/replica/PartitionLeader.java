@@ -494,6 +494,11 @@ public final class PartitionLeader extends PartitionReplica {
     return observers.sourceHorizon();
   }
 
+  /** See {@link LeaderObserver#caughtUpEpoch}. */
+  public int caughtUpEpoch() {
+    return observers.caughtUpEpoch();
+  }
+
   boolean mayBeElected(int brokerId) {
     return isrState.mayBeElected(brokerId);
   }

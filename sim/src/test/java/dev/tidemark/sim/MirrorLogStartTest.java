@@ -15,8 +15,15 @@ import dev.tidemark.freshness.Positions;
 import dev.tidemark.metadata.LinkConfig;
 import java.io.IOException;
 import java.util.List;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A mirror whose source has deleted records that the mirror never had. */
 class MirrorLogStartTest {
@@ -101,5 +108,46 @@ class MirrorLogStartTest {
 
     assertThat(Positions.verify(token, awaitLeader(mirror, T)))
         .isEqualTo(Positions.verify(token, awaitLeader(source, T)));
+  }
+
+  private static EpochEndOffset endOfEpoch(ClusterDriver cluster, int epoch) {
+    var topic = new OffsetForLeaderEpochRequestData.OffsetForLeaderTopic().setTopic(T);
+    topic
+        .partitions()
+        .add(new OffsetForLeaderEpochRequestData.OffsetForLeaderPartition().setLeaderEpoch(epoch));
+    var request = new OffsetForLeaderEpochRequestData().setReplicaId(-1);
+    request.topics().add(topic);
+    int leader = awaitLeader(cluster, T).brokerId();
+    var response =
+        (OffsetForLeaderEpochResponseData)
+            cluster.awaitResult(
+                cluster.send(
+                    leader, ApiKeys.OFFSET_FOR_LEADER_EPOCH, (short) 4, request, any -> any));
+    return response.topics().find(T).partitions().get(0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aCaughtUpMirrorEndsEveryEpochWhereItsSourceDoes(int startOffset) {
+    deleteRecords(source, T, startOffset);
+    LinkedClusters.setState(source, T, "fenced");
+    LinkedClusters.setState(source, T, "writable");
+    both.createMirror(T);
+    mirror.runForMs(5_000);
+
+    for (int epoch = 0; epoch <= source.state(T).leaderEpoch; epoch++) {
+      assertThat(endOfEpoch(mirror, epoch)).isEqualTo(endOfEpoch(source, epoch));
+    }
+  }
+
+  @Test
+  void anEmptyMirrorThatHasJustFallenBehindRewindsNoConsumer() {
+    deleteRecords(source, T, 1);
+    both.createMirror(T);
+    mirror.runForMs(5_000);
+    both.cut();
+    write(source, T, "b");
+
+    assertThat(endOfEpoch(mirror, 0).errorCode()).isEqualTo(Errors.OFFSET_NOT_AVAILABLE.code());
   }
 }

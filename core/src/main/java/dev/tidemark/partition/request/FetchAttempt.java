@@ -175,9 +175,13 @@ final class FetchAttempt {
     if (preferred != ReplicaSelector.HERE) {
       return redirectTo(preferred, requested, partition);
     }
+    int lastEpoch = requested.lastFetchedEpoch();
+    if (EmptySourceEpochs.contains(partition, lastEpoch)) {
+      lastEpoch = -1; // the log has nothing to compare it with
+    }
     if (partition instanceof PartitionFollower || partition.link().isMirror()) {
       Errors offsetError =
-          partition.isAheadOfMirror(requested.lastFetchedEpoch())
+          partition.isAheadOfMirror(lastEpoch)
               ? Errors.OFFSET_NOT_AVAILABLE
               : partition.checkConsumerOffset(requested.fetchOffset());
       if (offsetError != Errors.NONE) {
@@ -190,7 +194,7 @@ final class FetchAttempt {
             .setPartitionIndex(requested.key().partition())
             .setHighWatermark(partition.highWatermark())
             .setLastStableOffset(lastStableOffset);
-    if (requested.lastFetchedEpoch() >= 0 && Divergence.fill(requested, partition.log(), data)) {
+    if (lastEpoch >= 0 && Divergence.fill(requested, partition.log(), data)) {
       return data.setAbortedTransactions(null);
     }
     long end = reader.readCommitted() ? lastStableOffset : partition.highWatermark();

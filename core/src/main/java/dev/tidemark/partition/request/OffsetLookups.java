@@ -48,16 +48,36 @@ final class OffsetLookups {
       boolean isFromReplica,
       Consumer<EpochEndOffset> done) {
     Consumer<Boolean> respond =
-        isProven -> done.accept(epochEnd(topic, requested, isFromReplica, isProven));
+        isProven -> done.accept(epochEnd(topic, requested, isFromReplica, isProven, false));
+    PartitionLeader leader = partitions.find(topic, requested.partition());
     if (isFromReplica) {
       respond.accept(true); // a wait would block the connection on which the follower confirms
+    } else if (leader != null && EmptySourceEpochs.contains(leader, requested.leaderEpoch())) {
+      // A read point includes the proof of leadership.
+      EmptySourceEpochs.confirm(
+          leader,
+          gates,
+          isCaughtUp -> {
+            if (isCaughtUp) {
+              done.accept(epochEnd(topic, requested, false, true, true));
+            } else {
+              done.accept(
+                  new EpochEndOffset()
+                      .setPartition(requested.partition())
+                      .setErrorCode(Errors.OFFSET_NOT_AVAILABLE.code()));
+            }
+          });
     } else {
-      partitions.proofs().prove(partitions.find(topic, requested.partition()), respond);
+      partitions.proofs().prove(leader, respond);
     }
   }
 
   private EpochEndOffset epochEnd(
-      String topic, OffsetForLeaderPartition requested, boolean isFromReplica, boolean isProven) {
+      String topic,
+      OffsetForLeaderPartition requested,
+      boolean isFromReplica,
+      boolean isProven,
+      boolean isCaughtUp) {
     EpochEndOffset response = new EpochEndOffset().setPartition(requested.partition());
     PartitionLeader partition = partitions.serving(topic, requested.partition());
     if (partition == null || !isProven) {
@@ -67,6 +87,10 @@ final class OffsetLookups {
     Errors epochError = partition.checkEpoch(requested.currentLeaderEpoch());
     if (epochError != Errors.NONE) {
       return response.setErrorCode(epochError.code());
+    }
+    if (isCaughtUp && EmptySourceEpochs.contains(partition, requested.leaderEpoch())) {
+      EpochEnd end = EmptySourceEpochs.endOf(partition, requested.leaderEpoch());
+      return response.setLeaderEpoch(end.epoch()).setEndOffset(end.endOffsetExclusive());
     }
     if (!isFromReplica && partition.isAheadOfMirror(requested.leaderEpoch())) {
       return response.setErrorCode(Errors.OFFSET_NOT_AVAILABLE.code());
