@@ -428,7 +428,7 @@ final class Mirror implements LeaderObserver {
       diverge(
           "The source has another batch at offset %d of %s."
               .formatted(keptEndOffset - 1, partition));
-    } else if (keptEndOffset < log.logEndOffset()) {
+    } else if (MirrorTruncation.isNeeded(leader, keptEndOffset)) {
       stopIf(MirrorTruncation.tryTruncate(replica, leader, keptEndOffset, source.context()));
     } else if (mustRestart) {
       restart();

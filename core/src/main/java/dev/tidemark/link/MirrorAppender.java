@@ -7,6 +7,7 @@ import dev.tidemark.log.common.AppendRejectedException;
 import dev.tidemark.log.epoch.EpochEnd;
 import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.replica.ReversedLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.TopicPartition;
@@ -40,7 +41,9 @@ final class MirrorAppender {
 
   boolean isReady() {
     // Followers that get no more than two responses behind stay in the ISR.
-    return !log.rolls().isRolling() && leader.highWatermark() >= previousEndOffset;
+    return !log.rolls().isRolling()
+        && (leader.highWatermark() >= previousEndOffset
+            || (leader.isUnderMinIsr() && ReversedLog.mayBeRefilling(leader)));
   }
 
   long fetchOffset() {

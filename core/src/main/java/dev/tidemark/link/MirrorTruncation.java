@@ -5,6 +5,7 @@ import dev.tidemark.log.PartitionLog;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.replica.ReversedLog;
 import java.io.IOException;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,15 @@ final class MirrorTruncation {
 
   private MirrorTruncation() {}
 
+  /** Whether a log that matches the source's below {@code offset} must be changed. */
+  static boolean isNeeded(PartitionLeader leader, long offset) {
+    PartitionLog log = leader.log();
+    return offset < log.logEndOffset()
+        || (ReversedLog.endsBeforePromotion(leader)
+            && log.logStartOffset() < offset
+            && hasCompactedBeyond(log, offset));
+  }
+
   /**
    * Starts to remove the records from {@code offset} on, which are kept as a lost tail. Returns why
    * that cannot be done, or null.
@@ -45,7 +55,9 @@ final class MirrorTruncation {
     TopicPartition partition = new TopicPartition(log.id().topic(), log.id().partition());
     long nowMs = context.shard().clock().monotonicMs();
     Attempt last = context.truncations().get(log.id());
-    if (hasCompactedBeyond(log, offset)) {
+    boolean lacksValues = hasCompactedBeyond(log, offset);
+    // A reversal is an operator's decision. A source that has lost records may be the worse copy.
+    if (lacksValues && !ReversedLog.endsBeforePromotion(leader)) {
       return MirrorProblem.diverged(
           "The source has lost %s from offset %d on, and the mirror has compacted away the values that those records replaced. Save them with 'tidemark consume' if you need them."
               .formatted(partition, offset));
@@ -60,7 +72,7 @@ final class MirrorTruncation {
     context
         .truncations()
         .put(log.id(), new Attempt(log, log.logEndOffset(), log.epochs().latestEpoch(), nowMs));
-    truncate(replica, offset, context.epochs());
+    truncate(replica, offset, lacksValues, context.epochs());
     return null;
   }
 
@@ -73,7 +85,8 @@ final class MirrorTruncation {
     }
   }
 
-  private static void truncate(HostedReplica replica, long offset, EpochRequests epochs) {
+  private static void truncate(
+      HostedReplica replica, long offset, boolean copiesAgain, EpochRequests epochs) {
     LOG.warn(
         "[Partition {}] The source no longer has the records from offset {} to {}; truncating",
         replica.log().id(),
@@ -81,7 +94,14 @@ final class MirrorTruncation {
         replica.log().logEndOffset() - 1);
     PartitionFollower follower = replica.resignForTruncation();
     try {
-      follower.discardFrom(offset);
+      if (copiesAgain) {
+        LOG.warn(
+            "[Partition {}] Compaction has removed values that the truncated records replaced. Copying the log again from the start",
+            replica.log().id());
+        follower.emptyKeepingFrom(offset);
+      } else {
+        follower.discardFrom(offset);
+      }
     } catch (IOException e) {
       LOG.error("[Partition {}] Failed to truncate: {}", replica.log().id(), e.getMessage());
     }

@@ -124,7 +124,7 @@ final class FollowerReads {
           fetch);
       return Errors.NOT_LEADER_OR_FOLLOWER;
     }
-    return Errors.NONE;
+    return ReversedLog.mustWait(leader, fetch) ? Errors.OFFSET_NOT_AVAILABLE : Errors.NONE;
   }
 
   private ReplicaFetchResponse response(

@@ -112,6 +112,16 @@ final class FollowerTruncation {
     truncateTo(offset, offset, true);
   }
 
+  /** Keeps the records from {@code offset} on as a lost tail, and then removes all records. */
+  void emptyKeepingFrom(long offset) throws IOException {
+    long startOffset = follower.log().logStartOffset();
+    if (offset < follower.log().logEndOffset()) {
+      truncateTo(offset, Math.min(offset, startOffset), true);
+    } else {
+      truncateFullyAndStartAt(startOffset);
+    }
+  }
+
   /**
    * Truncates a log that diverges from the leader's. If this removes committed records, the cleaner
    * may already have removed the older records that they superseded, so a compacted log is emptied

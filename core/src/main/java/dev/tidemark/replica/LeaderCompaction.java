@@ -26,7 +26,7 @@ public record LeaderCompaction(PartitionLeader leader) {
 
   /** Other records will take the offsets that an unfinished copy lacks when it is elected. */
   void onEpochStarted() {
-    if (!marks().hasRecordsOf(marks().loaded().mark())) {
+    if (!marks().hasRecordsOf(marks().loaded().mark()) && !ReversedLog.needsLostMark(leader)) {
       marks().dropMark();
     }
   }

@@ -190,6 +190,13 @@ public final class PartitionFollower extends PartitionReplica {
     }
   }
 
+  /** Like {@link #discardFrom}, but also removes the records below {@code offset}. */
+  public void emptyKeepingFrom(long offset) throws IOException {
+    if (!isStopped() && !isTruncating() && log().failure() == null) {
+      truncation.emptyKeepingFrom(offset);
+    }
+  }
+
   /** Empties the log of a mirror whose source has deleted everything up to {@code offset}. */
   public void restartAt(long offset) {
     if (!isStopped() && !isTruncating() && log().failure() == null) {

@@ -15,11 +15,14 @@ import dev.tidemark.metadata.LinkConfig;
 import java.io.IOException;
 import java.util.List;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Links between compacted topics. */
 class CompactedMirrorTest {
@@ -125,5 +128,63 @@ class CompactedMirrorTest {
     assertThat(records(source, 2, T)).contains("1:old");
     assertThat(lostTails(mirror, 1, T)).isEmpty();
     assertThat(both.status(T).problem().message()).contains("may have compacted away");
+  }
+
+  private void compactTheSourceAfterAForcedPromotion() throws IOException {
+    put(source, "k", "old");
+    for (int i = 0; i < 3; i++) {
+      timestampMs += 100_000;
+      put(source, "large" + i, "x".repeat(6_000)); // one per segment and Fetch response
+    }
+    mirror.await(() -> mirror.highWatermark(1, T) == 4);
+    setState(mirror, T, "writable");
+    put(source, "k", "lost");
+    rollAndCompact(source);
+    assertThat(records(source, 1, T).contains("0:old")).isFalse();
+  }
+
+  private void assertCopiedAgain(int id) throws IOException {
+    assertThat(records(source, id, T).equals(records(mirror, 1, T))).as("equal records").isTrue();
+    assertThat(lostTails(source, id, T))
+        .extracting(tail -> tail.removed().firstOffset() + " to " + tail.removed().lastOffset())
+        .containsExactly("4 to 5");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anOldSourceThatHasCompactedSinceKeepsItsTailAndCopiesAgain(boolean hasNewRecord)
+      throws IOException {
+    source.configure(ConfigResource.Type.TOPIC, T, "min.insync.replicas", "2");
+    setLink(source, LinkConfig.RATE, "2000");
+    compactTheSourceAfterAForcedPromotion();
+    if (hasNewRecord) {
+      put(mirror, "other", "new");
+    }
+
+    both.reverse(T);
+    source.runForMs(40_000);
+
+    for (int id : ALL) {
+      assertCopiedAgain(id);
+    }
+    assertThat(source.isr(T)).hasSize(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 5, 20})
+  void aCrashWhileTheOldSourceIsEmptiedLosesNoValue(int changes) throws IOException {
+    source.reassign(T, List.of(1));
+    source.await(() -> source.state(T).replicas.length == 1);
+    compactTheSourceAfterAForcedPromotion();
+    both.reverse(T);
+    source.await(() -> source.endOffset(1, T) == 0);
+    long before = source.faults(1).changes();
+    source.await(() -> source.faults(1).changes() >= before + changes);
+
+    source.broker(1).kill();
+    source.broker(1).start();
+    source.runForMs(20_000);
+
+    assertCopiedAgain(1);
   }
 }
