@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.producer.ProducerEntry;
+import dev.tidemark.log.producer.ProducerWindow;
+import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.protocol.batch.BatchRecords;
 import dev.tidemark.protocol.batch.BatchRecords.EndMarker;
@@ -17,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds a mirror's open transactions whose markers the source has compacted away. The producer's
- * next commit, or a promotion marker, would make their records readable, although they may have
- * been aborted. A producer of transaction version 1 may leave no such evidence.
+ * next commit, or a promotion, would make their records readable, although they may have been
+ * aborted. A producer of transaction version 1 may leave no such evidence.
  *
  * <p>The source may never have had the marker, as after an unclean election, and the copy is then
  * faithful. A cleaner removes a marker only after all batches of its transaction. So the mirror
@@ -114,11 +116,28 @@ final class MissedMarkers {
     if (EpochMarker.isPromotion(batch, batches)) {
       return log.producers().entries();
     }
+    ProducerWindow oldest = log.producers().oldestOpen();
+    if (oldest != null && followsPromotion(batches, batch, oldest.txnFirstOffset())) {
+      return log.producers().entries();
+    }
     ProducerEntry producer =
         batch.isTransactional() ? log.producers().entry(batch.producerId()) : null;
     return producer != null && isAfterMarker(batches, batch, producer)
         ? List.of(producer)
         : List.of();
+  }
+
+  /** Whether the batch comes after the abort markers of a promotion above {@code offset}. */
+  private boolean followsPromotion(ByteBuffer batches, BatchHeader batch, long offset) {
+    int epoch = log.epochs().epochForOffset(offset);
+    if (epoch < 0 || batch.leaderEpoch() - epoch < TopicLink.PROMOTION_EPOCHS) {
+      return false;
+    }
+    if (!batch.isControl()) {
+      return batch.recordCount() > 0;
+    }
+    EndMarker marker = BatchRecords.endMarker(batches, batch.position());
+    return marker != null && marker.commit();
   }
 
   /** Whether the batch can neither continue nor end the producer's open transaction. */

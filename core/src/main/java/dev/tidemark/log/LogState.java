@@ -146,12 +146,14 @@ final class LogState {
     Segment active = segments.active();
     positions().put(batch.baseOffset(), active.baseOffset(), active.size());
     active.onAppended(batch, config.indexIntervalBytes());
+    long previousEndOffset = logEndOffset;
     logEndOffset = batch.lastOffset() + 1;
     epochs.onAppend();
     changed = true;
     if (batch.leaderEpoch() > epochs.latest()) {
       epochs.assign(batch.leaderEpoch(), batch.baseOffset());
     }
+    SourceProducers.forgetBefore(batch, previousEndOffset, this);
     if (batch.hasProducerId()) {
       AbortedTxn aborted = updateProducer(batch, buffer);
       if (aborted != null) {

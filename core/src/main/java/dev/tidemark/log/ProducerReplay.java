@@ -23,6 +23,7 @@ final class ProducerReplay {
   private final LogState state;
   private final boolean fillsTxnIndexes;
   private boolean checksOrder = true;
+  private long replayedEndOffset;
   private AbortListener listener = txn -> {};
 
   /** Receives aborted transactions in marker order. */
@@ -93,6 +94,7 @@ final class ProducerReplay {
   void run(long endOffset) throws IOException {
     state.producers.clear();
     long from = loadSnapshot(Math.min(endOffset, firstRebuiltOffset()));
+    replayedEndOffset = from;
     long evictedOffset = evictedOffset(endOffset);
     if (evictedOffset >= 0) {
       state.producers.evictThrough(evictedOffset);
@@ -148,6 +150,8 @@ final class ProducerReplay {
       if (scanner instanceof BatchCursor cursor && needsCrc(batch)) {
         cursor.requireCrc();
       }
+      SourceProducers.forgetBefore(batch, replayedEndOffset, state);
+      replayedEndOffset = batch.lastOffset() + 1;
       if (EpochMarker.mayBePromotion(batch)) {
         replayPromotion(scanner);
       }

@@ -28,6 +28,7 @@ public final class ClusterFeatures {
 
   private static final short FIRST_LEVEL_WITH_TRANSACTIONS = 2;
   private static final short FIRST_LEVEL_WITH_COMPACTION_MARKS = 4;
+  private static final short FIRST_LEVEL_WITH_UNMARKED_PROMOTIONS = 4;
   private static final short OFF = 0;
 
   private ClusterFeatures() {}
@@ -131,6 +132,11 @@ public final class ClusterFeatures {
   /** Whether a replica round can take the place of the lease. */
   public static boolean hasReplicaRounds(MetadataImage image) {
     return tidemarkLevel(image) >= REPLICA_ROUNDS_LEVEL;
+  }
+
+  /** Whether all brokers recognize a promotion by its leader epochs. */
+  public static boolean hasUnmarkedPromotions(MetadataImage image) {
+    return tidemarkLevel(image) >= FIRST_LEVEL_WITH_UNMARKED_PROMOTIONS;
   }
 
   /** Whether a broker's release knows compaction marks. That needs no finalized level. */

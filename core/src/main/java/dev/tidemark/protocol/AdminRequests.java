@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
@@ -32,6 +33,7 @@ import org.apache.kafka.common.message.ElectLeadersRequestData.TopicPartitions;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
+import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -169,5 +171,17 @@ public final class AdminRequests {
       indexes.computeIfAbsent(one.topic(), topic -> new ArrayList<>()).add(one.partition());
     }
     return indexes;
+  }
+
+  public static UpdateFeaturesRequestData downgrade(String feature, int level) {
+    UpdateFeaturesRequestData request = new UpdateFeaturesRequestData();
+    request
+        .featureUpdates()
+        .add(
+            new UpdateFeaturesRequestData.FeatureUpdateKey()
+                .setFeature(feature)
+                .setMaxVersionLevel((short) level)
+                .setUpgradeType(UpgradeType.SAFE_DOWNGRADE.code()));
+    return request;
   }
 }

@@ -27,6 +27,12 @@ public record TopicLink(String name, State state, List<Uuid> origins, int firstE
   public static final String FIRST_EPOCH = "tidemark.link.first.epoch";
   public static final List<String> KEYS = List.of(NAME, STATE, ORIGIN, FIRST_EPOCH);
 
+  /**
+   * How far a promotion raises the leader epochs. Logs are read by this value, so it is part of
+   * their format.
+   */
+  public static final int PROMOTION_EPOCHS = 100_000;
+
   /** An ordinary topic. */
   public static final TopicLink NONE = new TopicLink("", State.WRITABLE, List.of(), 0);
 

@@ -109,6 +109,7 @@ public final class HostedReplica {
   public PartitionReplica apply(CommittedPartition committed, int minInSyncReplicas) {
     PartitionReplica after = transition(committed, minInSyncReplicas);
     if (after instanceof PartitionFollower follower) {
+      Promotion.follow(follower, false);
       listener.onFollowing(follower);
     } else if (after.link().isMirror()) {
       listener.onMirroring(this);

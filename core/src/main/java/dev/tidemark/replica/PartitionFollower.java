@@ -413,6 +413,7 @@ public final class PartitionFollower extends PartitionReplica {
     advanceHighWatermark();
     advanceLogStart(response.logStartOffset());
     persistLogStart();
+    Promotion.follow(this, response.logEndOffset() == log().logEndOffset());
     if (response.finalEnd() && response.logEndOffset() == log().logEndOffset()) {
       recordLeaderEndOffset(response.logEndOffset(), true);
     }
@@ -617,6 +618,7 @@ public final class PartitionFollower extends PartitionReplica {
   /** The log was truncated. Fetching resumes once the truncation is durable. */
   void onTruncated() {
     marks().onTruncated();
+    Promotion.follow(this, false);
     transitionTo(State.FETCHING);
     setHighWatermark(clampToLog(highWatermark()));
     deleteRemovedFiles(0); // the records that replace them may need the space

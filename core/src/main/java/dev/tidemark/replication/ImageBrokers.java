@@ -1,5 +1,6 @@
 package dev.tidemark.replication;
 
+import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.replica.isr.BrokerRegistry;
 import java.util.function.LongSupplier;
@@ -33,5 +34,10 @@ final class ImageBrokers implements BrokerRegistry {
   @Override
   public long ownEpoch() {
     return ownEpoch.getAsLong();
+  }
+
+  @Override
+  public boolean needPromotionMarkers() {
+    return !ClusterFeatures.hasUnmarkedPromotions(view.image());
   }
 }

@@ -277,7 +277,8 @@ final class LinkSetup {
     long endOffset = leader == null ? -1 : leader.log().logEndOffset();
     if (leader == null
         || !leader.link().isPromoted()
-        || site.replicas(partition).stream().anyMatch(one -> one.highWatermark() != endOffset)) {
+        || site.replicas(partition).stream()
+            .anyMatch(one -> one.highWatermark() != endOffset || !one.link().isPromoted())) {
       return false;
     }
     for (PartitionReplica replica : site.replicas(partition)) {

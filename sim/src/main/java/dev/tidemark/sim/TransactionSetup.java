@@ -1,15 +1,14 @@
 package dev.tidemark.sim;
 
 import dev.tidemark.metadata.CommitConfig;
+import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.sim.check.TransactionHistory;
 import dev.tidemark.sim.fault.Emphasis;
 import dev.tidemark.sim.load.TransactionWorkload;
 import dev.tidemark.virtual.SeededRandomness;
 import java.util.Map;
 import java.util.TreeMap;
-import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -125,14 +124,7 @@ record TransactionSetup(
   }
 
   private static void downgrade(SimulatedCluster cluster, int level) {
-    UpdateFeaturesRequestData request = new UpdateFeaturesRequestData();
-    request
-        .featureUpdates()
-        .add(
-            new UpdateFeaturesRequestData.FeatureUpdateKey()
-                .setFeature("transaction.version")
-                .setMaxVersionLevel((short) level)
-                .setUpgradeType(UpgradeType.SAFE_DOWNGRADE.code()));
+    var request = AdminRequests.downgrade("transaction.version", level);
     var response =
         cluster.call(1, ApiKeys.UPDATE_FEATURES, 2, request, UpdateFeaturesResponseData.class);
     require(Errors.forCode(response.errorCode()));

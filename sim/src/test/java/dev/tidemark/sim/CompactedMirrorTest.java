@@ -82,9 +82,7 @@ class CompactedMirrorTest {
 
     assertThat(putIdempotently(mirror, "here")).isEqualTo(Errors.NONE);
 
-    assertThat(records(mirror, 3, T))
-        .startsWith("0:there", "1:LEADER_CHANGE", "3:new")
-        .endsWith("6:here");
+    assertThat(records(mirror, 3, T)).startsWith("0:there", "2:new").endsWith("5:here");
   }
 
   @Test

@@ -112,7 +112,7 @@ class FailBackTest {
     write(source, T, "z");
     deleteRecords(source, T, 4);
     source.broker(3).kill();
-    write(mirror, T, "c", "d", "e");
+    write(mirror, T, "c", "d", "e", "f");
     source.heal();
     both.reverse(T);
     source.await(() -> source.highWatermark(2, T) == 6);
@@ -120,7 +120,7 @@ class FailBackTest {
     source.runForMs(30_000);
 
     for (int id : ALL) {
-      assertThat(records(source, id, T)).endsWith("2:b", "3:c", "4:d", "5:e");
+      assertThat(records(source, id, T)).endsWith("1:b", "2:c", "3:d", "4:e", "5:f");
       assertThat(lostTails(source, id, T)).hasSize(1);
     }
   }
@@ -138,7 +138,7 @@ class FailBackTest {
     source.runForMs(6_000);
     source.broker(3).kill();
     write(mirror, T, "c", "d");
-    write(mirror, T, "e");
+    write(mirror, T, "e", "f");
     source.heal();
     both.reverse(T);
     source.await(() -> source.highWatermark(2, T) == 6);
@@ -148,7 +148,7 @@ class FailBackTest {
     for (int id : ALL) {
       assertThat(records(source, id, T))
           .as("broker %d with ISR %s", id, source.isr(T))
-          .endsWith("2:b", "3:c", "4:d", "5:e");
+          .endsWith("1:b", "2:c", "3:d", "4:e", "5:f");
     }
   }
 
@@ -166,13 +166,13 @@ class FailBackTest {
     source.elect(T);
     source.await(() -> source.leads(3, T));
     write(mirror, T, "c", "d");
-    write(mirror, T, "e");
+    write(mirror, T, "e", "f");
     source.heal();
     both.reverse(T);
     source.runForMs(30_000);
 
     MirrorStatus status = source.broker(3).insight().mirror(T, 0);
-    assertThat(records(source, 3, T)).as("%s", status).endsWith("2:b", "3:c", "4:d", "5:e");
+    assertThat(records(source, 3, T)).as("%s", status).endsWith("1:b", "2:c", "3:d", "4:e", "5:f");
   }
 
   @Test
@@ -189,7 +189,7 @@ class FailBackTest {
     source.await(() -> !source.hasDirectory(1, T) && source.role(1, T) != null);
     source.runForMs(10_000);
 
-    assertThat(source.highWatermark(1, T)).isEqualTo(3);
+    assertThat(source.highWatermark(1, T)).isEqualTo(2);
     assertThat(lostTails(source, 1, T)).hasSize(1);
   }
 

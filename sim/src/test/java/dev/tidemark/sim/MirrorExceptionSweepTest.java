@@ -53,7 +53,7 @@ class MirrorExceptionSweepTest {
     write(mirror, T, "c");
     source.runForMs(40_000);
 
-    if (!ALL.stream().allMatch(id -> source.highWatermark(id, T) == 4)) {
+    if (!ALL.stream().allMatch(id -> source.highWatermark(id, T) == 3)) {
       faults.add(trap.thrown().getMessage());
     }
     return true;

@@ -313,4 +313,25 @@ class MirrorMissedMarkerTest {
     assertThat(records(mirror, awaitLeader(mirror, T).brokerId(), T))
         .containsSequence("0:first", "1:ABORT");
   }
+
+  @Test
+  void anOldSourceStopsIfItLacksAMarkerFromBeforeAnUnmarkedPromotion() throws IOException {
+    startWithOpenTransaction(1_000, List.of(2, 3));
+    source.broker(3).kill();
+    source.await(() -> source.isr(T).size() == 1);
+    endTransaction(false);
+    mirror.await(() -> mirror.highWatermark(1, T) == 2);
+    LinkedClusters.setState(mirror, T, "writable");
+    source.broker(2).kill();
+    source.broker(3).start();
+    source.await(() -> source.state(T).leader == 3);
+    compact(mirror);
+    assertThat(records(mirror, 1, T)).doesNotContain("0:first", "1:ABORT");
+
+    both.reverse(T);
+    source.runForMs(10_000);
+
+    assertThat(awaitLeader(source, T).lastStableOffset()).isZero();
+    assertThat(source.broker(3).insight().mirror(T, 0).hasStopped()).isTrue();
+  }
 }

@@ -87,14 +87,14 @@ class PromotionTest {
     assertThat(source.produceNext(1, T, 0, "there")).isEqualTo(Errors.NONE);
     both.awaitEqual(T);
     setState(mirror, T, "writable");
-    mirror.await(() -> mirror.highWatermark(2, T) == 2);
+    mirror.await(() -> mirror.role(2, T).link().isPromoted());
     mirror.broker(2).kill();
     mirror.broker(2).start();
     mirror.await(() -> mirror.role(2, T) != null);
 
     assertThat(mirror.role(2, T).log().producers().count()).isZero();
     assertThat(mirror.produceNext(1, T, 0, "here")).isEqualTo(Errors.NONE);
-    assertThat(values(mirror, 1)).containsExactly("there", "LEADER_CHANGE", "here");
+    assertThat(values(mirror, 1)).containsExactly("there", "here");
   }
 
   @Test
@@ -107,7 +107,7 @@ class PromotionTest {
     mirror.await(() -> mirror.leads(2, T));
 
     assertThat(mirror.produceNext(2, T, 0, "here")).isEqualTo(Errors.NONE);
-    assertThat(values(mirror, 2)).containsExactly("there", "LEADER_CHANGE", "here");
+    assertThat(values(mirror, 2)).containsExactly("there", "here");
   }
 
   @Test
@@ -177,11 +177,11 @@ class PromotionTest {
     source.heal();
 
     both.reverse(T);
-    source.await(() -> source.endOffset(3, T) == 5);
+    source.await(() -> source.endOffset(3, T) == 4);
     source.broker(1).start();
     both.awaitEqual(T);
 
-    assertThat(values(source, 1)).containsExactly("a", "LEADER_CHANGE", "b", "c", "d");
+    assertThat(values(source, 1)).containsExactly("a", "b", "c", "d");
     assertThat(lostTails(source, 2, T))
         .singleElement()
         .satisfies(tail -> assertThat(tail.removed().records()).isEqualTo(2));
@@ -191,5 +191,77 @@ class PromotionTest {
     setState(source, T, "writable");
     assertThat(write(source, T, "e")).isEqualTo(Errors.NONE);
     assertThat(source.state(T).leaderEpoch).isGreaterThan(mirror.state(T).leaderEpoch);
+  }
+
+  private void promoteWithAProducer() {
+    source.produceNext(1, T, 0, "there");
+    both.awaitEqual(T);
+    setState(mirror, T, "writable");
+  }
+
+  /** The source's producer id and sequence are appended once. */
+  private static void assertNewProducerAt(ClusterDriver cluster, long offset) {
+    int leader = awaitLeader(cluster, T).brokerId();
+    assertThat(cluster.endOffset(leader, T)).isEqualTo(offset);
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThat(cluster.produceNext(leader, T, 0, "here")).isEqualTo(Errors.NONE);
+      assertThat(cluster.endOffset(leader, T)).isEqualTo(offset + 1);
+    }
+  }
+
+  @Test
+  void aClusterThatMayHaveOlderBrokersAppendsTheMarker() {
+    assertThat(mirror.setFeature("tidemark.version", 3)).isEqualTo(Errors.NONE);
+    promoteWithAProducer();
+
+    assertNewProducerAt(mirror, 2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void deletedRecordsAndARestartBringNoProducerBack(int startOffset) {
+    promoteWithAProducer();
+    write(mirror, T, "plain");
+    LinkedClusters.deleteRecords(mirror, T, startOffset);
+    mirror.runForMs(10_000);
+
+    ALL.forEach(id -> mirror.broker(id).kill());
+    ALL.forEach(id -> mirror.broker(id).start());
+    mirror.runForMs(15_000);
+    mirror.disconnectAll();
+
+    assertNewProducerAt(mirror, 2);
+  }
+
+  @Test
+  void truncatingAllNewRecordsBringsNoProducerBack() {
+    promoteWithAProducer();
+    List.of(2, 3).forEach(id -> mirror.cut(1, id));
+    mirror.awaitResult(mirror.produce(1, T, 1, 1_000, "truncated"));
+    mirror.broker(1).kill();
+    mirror.await(() -> mirror.leads(2, T));
+    mirror.heal();
+    mirror.broker(1).start();
+    mirror.await(() -> mirror.isUnfenced(1) && mirror.isr(T).size() == 3);
+
+    mirror.elect(T);
+    mirror.await(() -> mirror.leads(1, T));
+
+    assertNewProducerAt(mirror, 1);
+  }
+
+  @Test
+  void aMirrorOfAPromotedTopicForgetsTheProducersAtEachPromotion() {
+    promoteWithAProducer();
+    write(mirror, T, "plain");
+    both.reverse(T);
+    both.awaitEqual(T);
+    assertThat(ALL).allMatch(id -> source.role(id, T).log().producers().isEmpty());
+    assertNewProducerAt(mirror, 2);
+    both.awaitEqual(T);
+
+    setState(source, T, "writable");
+
+    assertNewProducerAt(source, 3);
   }
 }

@@ -40,7 +40,7 @@ public final class LinkConfigRules {
    * How far a promotion raises the leader epochs. An epoch and an offset name the same record in
    * both clusters as long as the old source holds fewer elections than this before it follows.
    */
-  static final int PROMOTION_EPOCHS = 100_000;
+  static final int PROMOTION_EPOCHS = TopicLink.PROMOTION_EPOCHS;
 
   private static final int MAX_FIRST_EPOCH = LinkConfig.MAX_EPOCH + 1_000 * PROMOTION_EPOCHS;
 

@@ -1,5 +1,6 @@
 package dev.tidemark.log.epoch;
 
+import dev.tidemark.protocol.TopicLink;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -191,6 +192,21 @@ public final class LeaderEpochs {
   public int epochForOffset(long offset) {
     int floor = floorByOffset(offset);
     return floor < 0 ? NONE : starts.get(floor).epoch();
+  }
+
+  /**
+   * Whether an epoch that is a promotion's distance above its predecessor starts in this range,
+   * both ends inclusive. The first entry follows epoch 0, as far as is known.
+   */
+  public boolean hasPromotionIn(long firstOffset, long lastOffset) {
+    for (int i = starts.size() - 1; i >= 0 && starts.get(i).startOffset() >= firstOffset; i--) {
+      int previous = i == 0 ? 0 : starts.get(i - 1).epoch();
+      if (starts.get(i).startOffset() <= lastOffset
+          && starts.get(i).epoch() - previous >= TopicLink.PROMOTION_EPOCHS) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private int floorByOffset(long offset) {

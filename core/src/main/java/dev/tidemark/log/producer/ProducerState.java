@@ -248,7 +248,7 @@ public final class ProducerState {
 
   /** Whether the oldest open transaction has had no record since {@code timestampMs}. */
   public boolean hasTransactionIdleSince(long timestampMs) {
-    ProducerWindow oldest = open.isEmpty() ? null : producers.get(open.firstEntry().getValue());
+    ProducerWindow oldest = oldestOpen();
     return oldest != null && oldest.lastTimestampMs() < timestampMs;
   }
 
@@ -348,6 +348,27 @@ public final class ProducerState {
     generation = null;
     producers = NO_PRODUCERS;
     open = NO_TRANSACTIONS;
+  }
+
+  /** Forgets the producers without an open transaction. */
+  public void forgetIdle() {
+    if (producers.values().removeIf(window -> window.txnFirstOffset() < 0)) {
+      generation = null;
+    }
+  }
+
+  /** Forgets a producer, whose open transaction then no longer holds back any reader. */
+  public void forget(long producerId) {
+    ProducerWindow window = producers.remove(producerId);
+    if (window != null) {
+      generation = null;
+      open.remove(window.txnFirstOffset());
+    }
+  }
+
+  /** The producer of the oldest open transaction, or null. */
+  public @Nullable ProducerWindow oldestOpen() {
+    return open.isEmpty() ? null : producers.get(open.firstEntry().getValue());
   }
 
   /** Whether the last batch of some producer ends at an offset that passes the test. */

@@ -13,4 +13,9 @@ public interface BrokerRegistry {
 
   /** This broker's own broker epoch. */
   long ownEpoch();
+
+  /** Whether some broker may recognize a promotion only by its marker. */
+  default boolean needPromotionMarkers() {
+    return true;
+  }
 }

@@ -123,6 +123,7 @@ final class ScenarioGroups {
               link-same-bytes link-epoch-overtaken link-follower-ahead link-source-unclean
               link-source-recreated link-start-passes link-stale-mirror link-offsets-wait
               link-planned link-same-producer-id link-open-transaction link-fail-back
+              link-no-marker link-aborted-producer-id
               """));
 
   private ScenarioGroups() {}

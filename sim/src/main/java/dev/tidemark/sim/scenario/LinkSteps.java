@@ -5,6 +5,7 @@ import static dev.tidemark.sim.scenario.Slot.NAME;
 
 import dev.tidemark.link.MirrorProblem;
 import dev.tidemark.link.MirrorStatus;
+import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.sim.scenario.Condition.Finding;
@@ -29,8 +30,10 @@ final class LinkSteps {
           Step.of("hold the link", (context, args) -> context.linked().hold(true)),
           Step.of("release the link", (context, args) -> context.linked().hold(false)),
           Step.of("fence the topic", (context, args) -> setState(context, TopicLink.State.FENCED)),
+          Step.of("promote the topic", (context, args) -> promoteWithMarker(context)),
           Step.of(
-              "promote the topic", (context, args) -> setState(context, TopicLink.State.WRITABLE)),
+              "promote the topic without a marker",
+              (context, args) -> setState(context, TopicLink.State.WRITABLE)),
           Step.of(
               "reverse the topic",
               (context, args) ->
@@ -63,6 +66,16 @@ final class LinkSteps {
   private static final long RECENT_MS = 1_500;
 
   private LinkSteps() {}
+
+  /** Released scenario files count on the marker's offset. */
+  private static void promoteWithMarker(ScenarioContext context) {
+    context.track(
+        context
+            .stage()
+            .operator()
+            .downgrade(context.stage().anyBroker(), ClusterFeatures.LINKS_LEVEL));
+    setState(context, TopicLink.State.WRITABLE);
+  }
 
   private static void setState(ScenarioContext context, TopicLink.State state) {
     configure(context, Map.of(TopicLink.STATE, state.word()));

@@ -1,5 +1,6 @@
 package dev.tidemark.sim.stage;
 
+import dev.tidemark.metadata.MetadataBootstrap;
 import dev.tidemark.protocol.AdminErrors;
 import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.sim.ClusterNode;
@@ -7,6 +8,7 @@ import dev.tidemark.sim.SimulatedCluster;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.UpdateFeaturesResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +54,19 @@ public final class TopicOperator {
   /** Changes configs of the topic. */
   public PendingCall configureTopic(int broker, Map<String, String> configs) {
     return configure(broker, ConfigResource.Type.TOPIC, topic, configs);
+  }
+
+  /** Lowers tidemark.version. */
+  public PendingCall downgrade(int broker, int level) {
+    var request = AdminRequests.downgrade(MetadataBootstrap.TIDEMARK_FEATURE, level);
+    return new PendingCall(
+        cluster.send(
+            broker,
+            ClusterNode.PORT,
+            ApiKeys.UPDATE_FEATURES,
+            ApiKeys.UPDATE_FEATURES.latestVersion(),
+            request),
+        response -> ((UpdateFeaturesResponseData) response).errorCode());
   }
 
   /** Changes dynamic configs of a broker. */
