@@ -23,6 +23,7 @@ final class ProducerReplay {
   private final LogState state;
   private final boolean fillsTxnIndexes;
   private boolean checksOrder = true;
+  private long replayedEndOffset;
   private AbortListener listener = txn -> {};
 
   /** Receives aborted transactions in marker order. */
@@ -96,6 +97,7 @@ final class ProducerReplay {
   void run(long endOffset) throws IOException {
     state.producers.clear();
     long from = loadSnapshot(Math.min(endOffset, firstRebuiltOffset(0)));
+    replayedEndOffset = from;
     long evictedOffset = evictedOffset(endOffset);
     if (evictedOffset >= 0) {
       state.producers.evictThrough(evictedOffset);
@@ -128,6 +130,7 @@ final class ProducerReplay {
     }
     state.producers.clear();
     windows.forEach(state.producers::restore);
+    replayedEndOffset = offset;
     if (evictedOffset >= 0) {
       state.producers.evictThrough(evictedOffset);
     }
@@ -176,6 +179,8 @@ final class ProducerReplay {
       if (scanner instanceof BatchCursor cursor && needsCrc(batch)) {
         cursor.requireCrc();
       }
+      SourceProducers.forgetBefore(batch, replayedEndOffset, state);
+      replayedEndOffset = batch.lastOffset() + 1;
       if (EpochMarker.mayBePromotion(batch)) {
         replayPromotion(scanner);
       }

@@ -191,6 +191,13 @@ public final class PartitionFollower extends PartitionReplica {
     }
   }
 
+  /** Like {@link #discardFrom}, but also removes the records below {@code offset}. */
+  public void emptyKeepingFrom(long offset) throws IOException {
+    if (!isStopped() && !isTruncating() && log().failure() == null) {
+      truncation.emptyKeepingFrom(offset);
+    }
+  }
+
   /** Empties the log of a mirror whose source has deleted everything up to {@code offset}. */
   public void restartAt(long offset) {
     if (!isStopped() && !isTruncating() && log().failure() == null) {
@@ -407,6 +414,7 @@ public final class PartitionFollower extends PartitionReplica {
     advanceHighWatermark();
     advanceLogStart(response.logStartOffset());
     persistLogStart();
+    Promotion.follow(this, response.logEndOffset() == log().logEndOffset());
     if (response.finalEnd() && response.logEndOffset() == log().logEndOffset()) {
       recordLeaderEndOffset(response.logEndOffset(), true);
     }
@@ -620,6 +628,7 @@ public final class PartitionFollower extends PartitionReplica {
   /** The log was truncated. Fetching resumes once the truncation is durable. */
   void onTruncated() {
     marks().onTruncated();
+    Promotion.follow(this, false);
     transitionTo(State.FETCHING);
     setHighWatermark(clampToLog(highWatermark()));
     deleteRemovedFiles(0); // the records that replace them may need the space
