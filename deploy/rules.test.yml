@@ -309,6 +309,24 @@ tests:
             exp_annotations:
               summary: "The mirror users has stopped or is over 30 s behind. Run: tidemark link describe old"
 
+  - name: LinkSync
+    interval: 1m
+    input_series:
+      - { series: 'tidemark_link_sync_problems{link="failing"}', values: 0 1 0x7 1x10 }
+      - { series: 'tidemark_link_sync_problems{link="stale"}', values: 0x20 }
+      - { series: 'tidemark_link_offsets_age_seconds{link="stale"}', values: 5+60x20 }
+    alert_rule_test:
+      - { alertname: TidemarkLinkSync, eval_time: 4m }
+      - alertname: TidemarkLinkSync
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: warning, link: failing }
+            exp_annotations:
+              summary: "Topics or group offsets do not follow their source. Run: tidemark link describe failing"
+          - exp_labels: { severity: warning, link: stale }
+            exp_annotations:
+              summary: "Topics or group offsets do not follow their source. Run: tidemark link describe stale"
+
   - name: LinkLag without a lag in seconds
     interval: 1m
     input_series:

@@ -50,6 +50,13 @@ groups:
         annotations:
           summary: "The mirror {{ $labels.topic }} has stopped or is over 30 s behind. Run: tidemark link describe {{ $labels.link }}"
 
+      - alert: TidemarkLinkSync
+        expr: max by (job, link) (tidemark_link_sync_problems > 0 or tidemark_link_offsets_age_seconds > 300)
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "Topics or group offsets do not follow their source. Run: tidemark link describe {{ $labels.link }}"
+
       - alert: TidemarkApplyBelowWriteRate
         expr: >-
           avg_over_time(tidemark_follower_apply_bytes_per_second[2m])

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * one mirror and writes another then repeats work after a failover, but loses none.
  */
 public final class OffsetSync {
+  /** How long the source may take from the first marker of a transaction to its last. */
+  private static final long MARKER_DELAY_MS = 3_000;
+
   /** One group's position in one partition. */
   public record Key(String group, TopicPartition partition) {}
 
@@ -59,12 +62,39 @@ public final class OffsetSync {
   }
 
   /**
-   * The offsets to commit. One that is lower than the local one qualifies only if it has moved back
-   * at the source, so that a group which has moved here is not rewound. One above the source's high
-   * watermark, as in a tail that the source has lost, does not qualify.
+   * The position for {@link #awaited} without the transactions that were still open at the source
+   * well after the read. Those had not committed any of the offsets, and may never end (KIP-890).
    */
+  public MirrorPosition withoutLongTransactions(MirrorPosition position, long askedAtMs) {
+    return position.isCompleteAsOf(askedAtMs - readAtMs - MARKER_DELAY_MS)
+        ? new MirrorPosition(
+            position.lagMs(),
+            position.highWatermark(),
+            position.highWatermark(),
+            position.logEndOffset())
+        : position;
+  }
+
+  /** The source's offsets of this pass. */
+  public Map<Key, OffsetAndMetadata> offsets() {
+    return waiting;
+  }
+
+  /** The offsets to commit if no local one is known to be a copy. */
   public Map<Key, OffsetAndMetadata> due(
       Set<TopicPartition> mirrors, Map<Key, OffsetAndMetadata> local) {
+    return due(mirrors, local, Set.of());
+  }
+
+  /**
+   * The offsets to commit. One that is lower than the local one qualifies only if that is a copy,
+   * or if it has moved back at the source, so that a group which has moved here is not rewound. One
+   * above the source's high watermark, as in a tail that the source has lost, does not qualify.
+   *
+   * @param copies the local offsets that came from the source
+   */
+  public Map<Key, OffsetAndMetadata> due(
+      Set<TopicPartition> mirrors, Map<Key, OffsetAndMetadata> local, Set<Key> copies) {
     Map<Key, OffsetAndMetadata> due = new LinkedHashMap<>();
     waiting.forEach(
         (key, wanted) -> {
@@ -74,6 +104,7 @@ public final class OffsetSync {
               && wanted.offset() <= marks.getOrDefault(key.partition, Long.MAX_VALUE)
               && (own == null
                   || own.offset() < wanted.offset()
+                  || (copies.contains(key) && own.offset() > wanted.offset())
                   || (wasReset && !own.equals(wanted)))) {
             due.put(key, wanted);
           }

@@ -50,6 +50,9 @@ public record LinkConfig(
   public static final String SYNC_INTERVAL_MS = "sync.interval.ms";
   public static final String EPOCH_MARGIN = "epoch.margin";
 
+  /** Followed by a promoted topic that was deleted. The value is the id of the source's topic. */
+  public static final String DELETED = "deleted.";
+
   /** The highest leader epoch that a mirror may request. It leaves room for a promotion. */
   public static final int MAX_EPOCH = 2_000_000_000;
 
@@ -107,7 +110,7 @@ public record LinkConfig(
     return PREFIX + link + "." + suffix;
   }
 
-  /** The full names of all configs that a link can have. */
+  /** The full names of all configs that a link can have, apart from {@link #DELETED}. */
   public static List<String> keys(String link) {
     return KEYS.names().stream().map(suffix -> key(link, suffix)).toList();
   }
@@ -118,6 +121,17 @@ public record LinkConfig(
 
   /** The definition of a link's config under its full name; null if it is not one. */
   static @Nullable ConfigKey find(String key) {
+    if (isDeletion(key)) {
+      return new ConfigDef()
+          .define(
+              key,
+              ConfigDef.Type.STRING,
+              "",
+              ConfigDef.Importance.LOW,
+              "The id of a source's topic that is not mirrored again, since it was deleted here after its promotion.")
+          .configKeys()
+          .get(key);
+    }
     String link = linkOf(key);
     ConfigKey known =
         link == null ? null : KEYS.configKeys().get(key.substring(key(link, "").length()));
@@ -133,6 +147,11 @@ public record LinkConfig(
                 known.documentation)
             .configKeys()
             .get(key);
+  }
+
+  private static boolean isDeletion(String key) {
+    String link = linkOf(key);
+    return link != null && key.startsWith(key(link, DELETED));
   }
 
   private static @Nullable String linkOf(String key) {
@@ -163,7 +182,11 @@ public record LinkConfig(
 
   private static Set<String> namesIn(Collection<String> keys) {
     Set<String> names = new TreeSet<>();
-    keys.stream().map(LinkConfig::linkOf).filter(Objects::nonNull).forEach(names::add);
+    keys.stream()
+        .filter(key -> !isDeletion(key))
+        .map(LinkConfig::linkOf)
+        .filter(Objects::nonNull)
+        .forEach(names::add);
     return names;
   }
 

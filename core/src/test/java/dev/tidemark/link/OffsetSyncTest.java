@@ -67,4 +67,23 @@ class OffsetSyncTest {
 
     assertThat(sync.due(Set.of(OUTPUT), Map.of())).isEmpty();
   }
+
+  @Test
+  void aCopyFollowsTheSourceDownWithoutAnEarlierPass() {
+    sync.onRead(at(1), 0);
+
+    assertThat(sync.due(Set.of(INPUT), at(9), Set.of(KEY))).isEqualTo(at(1));
+    assertThat(sync.due(Set.of(INPUT), at(9), Set.of())).isEmpty();
+  }
+
+  @Test
+  void aTransactionIsIgnoredOnlyIfItWasStillOpenAtTheSourceWellAfterTheRead() {
+    sync.onRead(at(10), 1_000);
+    var current = new MirrorPosition(100, 5, 7, 7);
+    var cutOff = new MirrorPosition(58_000, 5, 7, 7);
+
+    assertThat(sync.withoutLongTransactions(current, 2_000)).isEqualTo(current);
+    assertThat(sync.withoutLongTransactions(cutOff, 60_000)).isEqualTo(cutOff);
+    assertThat(sync.withoutLongTransactions(current, 5_000).lastStableOffset()).isEqualTo(7);
+  }
 }

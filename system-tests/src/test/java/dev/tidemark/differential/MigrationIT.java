@@ -131,6 +131,7 @@ class MigrationIT {
 
   private void copyWhileBrokersAreKilled() throws Exception {
     startAll(atKafka());
+    assertThat(page.run("link check")).contains("Left behind (users)", "Left behind (acls)");
     page.run("link create");
     page.run("link describe");
 

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -48,6 +49,8 @@ final class BackCopier implements AutoCloseable {
   private final KafkaConsumer<byte[], byte[]> reader;
   private final KafkaConsumer<byte[], byte[]> progress;
   private final KafkaProducer<byte[], byte[]> writer;
+  private final Map<TopicPartition, Long> writtenEnds = new HashMap<>();
+  private final Map<OffsetSync.Key, OffsetAndMetadata> committed = new HashMap<>();
 
   /** A record's offset here, and its future one at the source. */
   private record Copy(long offset, Future<RecordMetadata> sent) {}
@@ -57,8 +60,15 @@ final class BackCopier implements AutoCloseable {
    *
    * @param sharedEndOffset below it, both clusters have the same records
    * @param promotion names the promotion, so that the progress of an earlier one is not resumed
+   * @param wasFenced whether an earlier run has fenced the topic, so that clients may have gone
+   *     back
    */
-  record Range(long sharedEndOffset, long startOffset, long endOffset, String promotion) {}
+  record Range(
+      long sharedEndOffset,
+      long startOffset,
+      long endOffset,
+      String promotion,
+      boolean wasFenced) {}
 
   BackCopier(String link, Properties local, Site source, Properties remote) {
     this.source = source;
@@ -139,7 +149,25 @@ final class BackCopier implements AutoCloseable {
             "This cluster returns no more records. Run the command again to go on.");
       }
     }
+    // Also where there was no record, so that a later run leaves those groups alone.
+    Map<OffsetSync.Key, OffsetAndMetadata> finished = new HashMap<>();
+    ranges.forEach(
+        (partition, range) ->
+            finished.put(
+                new OffsetSync.Key(id, partition),
+                new OffsetAndMetadata(reader.position(partition), range.promotion)));
+    GroupOffsets.requireNone(source.offsets().commit(finished));
     return copied;
+  }
+
+  /** The source's offsets after the last records that this run has copied. */
+  Map<TopicPartition, Long> writtenEnds() {
+    return writtenEnds;
+  }
+
+  /** The groups' offsets that this run has committed at the source. */
+  Map<OffsetSync.Key, OffsetAndMetadata> committed() {
+    return committed;
   }
 
   private void seek(
@@ -154,12 +182,20 @@ final class BackCopier implements AutoCloseable {
           long next = done != null && done.metadata().equals(range.promotion) ? done.offset() : 0;
           reader.seek(partition, Math.max(next, range.startOffset));
         });
+    Set<String> topics =
+        ranges.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet());
+    var current = source.offsets().read(GroupOffsets.groupsOf(groups), topics, false);
     groups.forEach(
         (key, offset) -> {
           Range range = requireNonNull(ranges.get(key.partition()));
           OffsetAndMetadata done = stored.get(key.partition());
-          if (done == null || !done.metadata().equals(range.promotion)) {
-            mapped.put(key, withoutEpoch(Math.min(offset.offset(), range.sharedEndOffset), offset));
+          boolean hasProgress = done != null && done.metadata().equals(range.promotion);
+          long shared = Math.min(offset.offset(), range.sharedEndOffset);
+          boolean isFirstRun = !hasProgress && !range.wasFenced;
+          boolean isMapped = hasProgress && range.wasFenced;
+          // Otherwise the progress is lost, or the topic was made writable again since.
+          if (isFirstRun || (!isMapped && GroupOffsets.offsetOf(current, key) < shared)) {
+            mapped.put(key, withoutEpoch(shared, offset));
           }
         });
     commit(mapped);
@@ -213,6 +249,10 @@ final class BackCopier implements AutoCloseable {
                     requireNonNull(ranges.get(partition)).promotion)));
     writer.sendOffsetsToTransaction(done, progress.groupMetadata());
     writer.commitTransaction();
+    for (var copies : chunk.entrySet()) {
+      writtenEnds.put(
+          copies.getKey(), offsetAfter(copies.getValue().get(copies.getValue().size() - 1)));
+    }
     return chunk.values().stream().mapToLong(List::size).sum();
   }
 
@@ -227,16 +267,19 @@ final class BackCopier implements AutoCloseable {
               .takeWhile(copy -> copy.offset < group.getValue().offset())
               .reduce((earlier, later) -> later);
       if (last.isPresent()) {
-        try {
-          mapped.put(
-              group.getKey(), withoutEpoch(last.get().sent.get().offset() + 1, group.getValue()));
-        } catch (ExecutionException e) {
-          throw new IOException(
-              "The source rejected a record: " + TlsErrors.rootMessage(e), e.getCause());
-        }
+        mapped.put(group.getKey(), withoutEpoch(offsetAfter(last.get()), group.getValue()));
       }
     }
     return mapped;
+  }
+
+  private static long offsetAfter(Copy copy) throws IOException, InterruptedException {
+    try {
+      return copy.sent.get().offset() + 1;
+    } catch (ExecutionException e) {
+      throw new IOException(
+          "The source rejected a record: " + TlsErrors.rootMessage(e), e.getCause());
+    }
   }
 
   /**
@@ -258,6 +301,7 @@ final class BackCopier implements AutoCloseable {
                   .formatted(group))
           : failure;
     }
+    committed.putAll(mapped);
   }
 
   @Override

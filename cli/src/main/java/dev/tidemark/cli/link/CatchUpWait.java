@@ -57,13 +57,10 @@ final class CatchUpWait implements Polling.Check {
   private @Nullable String missingIn(TopicPartition partition, long end, LeaderReports reports)
       throws CommandException {
     MirrorStatus mirror = reports.mirror(partition);
-    if (mirror == null) {
-      return partition + " has no leader in this cluster";
-    }
     requireRunning(partition, mirror);
-    MirrorProblem problem = mirror.problem();
-    if (problem != null) {
-      return partition + " is not copying: " + problem.message().replaceFirst("\\.$", "");
+    String failure = failureOf(partition, mirror);
+    if (failure != null) {
+      return failure;
     }
     String obstacle =
         reports.position(partition).obstacleToPromotion(end, reports.askedAtMs() - startMs);
@@ -79,5 +76,16 @@ final class CatchUpWait implements Polling.Check {
           "%s cannot catch up, so it can only be promoted with --force: %s"
               .formatted(partition, requireNonNull(mirror.problem()).message()));
     }
+  }
+
+  /** Why a mirror does not copy; null if it does. */
+  static @Nullable String failureOf(TopicPartition partition, @Nullable MirrorStatus mirror) {
+    if (mirror == null) {
+      return partition + " has no leader in this cluster";
+    }
+    MirrorProblem problem = mirror.problem();
+    return problem == null
+        ? null
+        : partition + " is not copying: " + problem.message().replaceFirst("\\.$", "");
   }
 }

@@ -39,18 +39,15 @@ abstract class ChangeCommand extends AdminCommand {
     output.print(
         document,
         () -> {
-          if (changes.isEmpty()) {
+          if (changes.isEmpty() && !changes.hasDifferences()) {
             System.out.println("Nothing to change.");
           }
         });
-    afterOutput();
+    changes.requireNoDifference();
   }
 
   abstract void change(Site local, Changes changes)
       throws CommandException, IOException, InterruptedException;
-
-  /** May fail a command whose changes are made and printed. */
-  void afterOutput() throws CommandException {}
 
   boolean printsText() {
     return output.format == OutputOptions.Format.TEXT;

@@ -14,6 +14,7 @@ final class Changes {
   private final boolean printsText;
   private final List<String> made = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
+  private final List<String> differences = new ArrayList<>();
 
   /** What makes one change. */
   interface Step {
@@ -49,6 +50,23 @@ final class Changes {
     print(sentence);
   }
 
+  /**
+   * Adds a difference between the clusters, with its remedy. It fails the command after its output.
+   */
+  void difference(String clause) {
+    differences.add(clause);
+  }
+
+  boolean hasDifferences() {
+    return !differences.isEmpty();
+  }
+
+  void requireNoDifference() throws CommandException {
+    if (hasDifferences()) {
+      throw CommandException.failed(TextTable.escape(String.join("; also, ", differences)));
+    }
+  }
+
   private void print(String line) {
     if (printsText) {
       System.out.println(TextTable.escape(line));
@@ -65,6 +83,7 @@ final class Changes {
     document.put("dryRun", isDryRun);
     document.put("changes", made);
     document.put("notes", notes);
+    document.put("differences", differences);
     return document;
   }
 }

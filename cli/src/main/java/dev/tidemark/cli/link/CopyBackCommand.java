@@ -4,6 +4,8 @@ import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.monitor.ReplicaStatus;
 import dev.tidemark.protocol.TopicLink;
+import dev.tidemark.server.diagnosis.Phrases;
+import dev.tidemark.server.link.GroupOffsets;
 import dev.tidemark.server.link.LeaderReports;
 import dev.tidemark.server.link.TopicFacts;
 import dev.tidemark.server.tls.TlsErrors;
@@ -13,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +63,16 @@ final class CopyBackCommand extends TopicsCommand {
                 .formatted(topic.name(), topic.partitions()));
       }
     }
-    Set<String> groups = requireIdleGroups(local, link.groups(), promoted, allowActiveGroups);
+    var offsets = requireIdleGroups(local, link.groups(), promoted, allowActiveGroups);
+    offsets
+        .keySet()
+        .removeIf(
+            key -> key.group().equals(BackCopier.idOf(name))); // mirrored from an earlier return
+    Set<String> groups = GroupOffsets.groupsOf(offsets);
+    Map<TopicPartition, BackCopier.Range> ranges = new LinkedHashMap<>();
+    new Polling(timeout).until(() -> findRanges(local, other, promoted, ranges, true));
+    new CopyBackChecks(name, local, other, promoted)
+        .requirePossible(ranges, offsets, !named.isEmpty());
     try (BackCopier copier =
         new BackCopier(
             name, bootstrap.clientProperties(new Properties()), other, source.clientProperties())) {
@@ -110,7 +120,9 @@ final class CopyBackCommand extends TopicsCommand {
         ranges.values().stream().mapToLong(range -> range.endOffset() - range.startOffset()).sum();
     changes.make(
         "copy the records in %d offsets, and the groups' offsets".formatted(offsets),
-        () -> copy(copier, local, ranges, groups, changes));
+        () ->
+            copy(
+                copier, new CopyBackChecks(name, local, other, promoted), ranges, groups, changes));
   }
 
   private static @Nullable String findRanges(
@@ -118,7 +130,7 @@ final class CopyBackCommand extends TopicsCommand {
       Site other,
       List<TopicFacts> promoted,
       Map<TopicPartition, BackCopier.Range> ranges,
-      boolean isDryRun)
+      boolean isBeforeFence)
       throws IOException {
     Map<TopicPartition, Long> shared = EpochEnds.ofCopies(local, promoted);
     // Once retention has passed the promotion, that is only the log start offset.
@@ -128,7 +140,8 @@ final class CopyBackCommand extends TopicsCommand {
     for (TopicFacts topic : promoted) {
       for (TopicPartition partition : topic.topicPartitions()) {
         ReplicaStatus leader = reports.leaders().get(partition);
-        if (leader == null || (!isDryRun && leader.lastStableOffset() < leader.logEndOffset())) {
+        if (leader == null
+            || (!isBeforeFence && leader.lastStableOffset() < leader.logEndOffset())) {
           return partition
               + (leader == null
                   ? " has no leader"
@@ -141,7 +154,8 @@ final class CopyBackCommand extends TopicsCommand {
                 sharedEnd,
                 Math.max(sharedEnd, leader.logStartOffset()),
                 leader.logEndOffset(),
-                topic.id() + ":" + topic.link().firstEpoch()));
+                topic.id() + ":" + topic.link().firstEpoch(),
+                topic.link().state() == TopicLink.State.FENCED));
       }
     }
     return null;
@@ -149,16 +163,36 @@ final class CopyBackCommand extends TopicsCommand {
 
   private void copy(
       BackCopier copier,
-      Site local,
+      CopyBackChecks checks,
       Map<TopicPartition, BackCopier.Range> ranges,
       Set<String> groups,
       Changes changes)
       throws CommandException, IOException, InterruptedException {
-    Set<String> topics =
-        ranges.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet());
-    var offsets = local.offsets().read(groups, topics, false);
+    var offsets = checks.read(checks.local(), groups);
     long records = copier.copy(ranges, offsets, timeout);
     results.put("records", records);
-    changes.note("Copied %d records. Point the clients at the source.".formatted(records));
+    new Polling(timeout)
+        .until(
+            () -> {
+              var now = checks.read(checks.local(), groups);
+              checks.differences(ranges, copier).forEach(changes::difference);
+              Set<String> late =
+                  GroupOffsets.groupsOf(
+                      GroupOffsets.filter(
+                          now,
+                          key ->
+                              GroupOffsets.offsetOf(now, key)
+                                  != GroupOffsets.offsetOf(offsets, key)));
+              if (!late.isEmpty() && !allowActiveGroups) {
+                changes.difference(
+                    "the group %s has committed here during the copy; stop its consumers, and check its offsets at the source"
+                        .formatted(Phrases.firstAndCount(List.copyOf(late))));
+              }
+              return null;
+            });
+    changes.note(
+        "Copied %d records.%s"
+            .formatted(
+                records, changes.hasDifferences() ? "" : " Point the clients at the source."));
   }
 }

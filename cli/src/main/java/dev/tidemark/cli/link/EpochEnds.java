@@ -8,6 +8,7 @@ import dev.tidemark.server.link.LeaderReports;
 import dev.tidemark.server.link.TopicFacts;
 import dev.tidemark.server.survey.ClusterCalls;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -18,10 +19,13 @@ import java.util.TreeMap;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /**
  * Asks leaders where epochs end. Unlike ListOffsets, that includes records above the high
@@ -152,6 +156,7 @@ final class EpochEnds {
         var response =
             (OffsetForLeaderEpochResponseData)
                 site.calls().call(broker, request, ClusterCalls.TIMEOUT_MS);
+        List<TopicPartition> withoutEpochs = new ArrayList<>();
         for (var topic : response.topics()) {
           for (var one : topic.partitions()) {
             TopicPartition key = new TopicPartition(topic.topic(), one.partition());
@@ -160,13 +165,50 @@ final class EpochEnds {
                 one.errorCode(),
                 null);
             ends.put(key, new EpochEnd(one.leaderEpoch(), one.endOffset()));
+            if (one.endOffset() < 0 && !site.calls().isTidemark()) {
+              withoutEpochs.add(key);
+            }
           }
         }
+        highWatermarks(site, broker, withoutEpochs)
+            .forEach((key, end) -> ends.put(key, new EpochEnd(epochOf.applyAsInt(key), end)));
       }
     }
     for (TopicPartition key : partitions.keySet()) {
       if (ends.getOrDefault(key, EpochEnd.UNDEFINED).endOffsetExclusive() < 0) {
         throw new IOException("%s has no leader in %s".formatted(key, site.side()));
+      }
+    }
+    return ends;
+  }
+
+  /** Kafka keeps no epochs for a topic whose message format is from before 0.11. */
+  private static Map<TopicPartition, Long> highWatermarks(
+      Site site, Node leader, List<TopicPartition> partitions) throws IOException {
+    Map<TopicPartition, Long> ends = new HashMap<>();
+    if (partitions.isEmpty()) {
+      return ends;
+    }
+    Map<TopicPartition, ListOffsetsRequestData.ListOffsetsPartition> latest = new HashMap<>();
+    for (TopicPartition key : partitions) {
+      latest.put(
+          key,
+          new ListOffsetsRequestData.ListOffsetsPartition()
+              .setPartitionIndex(key.partition())
+              .setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP));
+    }
+    var request =
+        new ListOffsetsRequestData()
+            .setReplicaId(-1)
+            .setTopics(ListOffsetsRequest.toListOffsetsTopics(latest));
+    var response =
+        (ListOffsetsResponseData) site.calls().call(leader, request, ClusterCalls.TIMEOUT_MS);
+    for (var topic : response.topics()) {
+      for (var one : topic.partitions()) {
+        TopicPartition key = new TopicPartition(topic.name(), one.partitionIndex());
+        ClusterCalls.check(
+            "ListOffsets for %s in %s".formatted(key, site.side()), one.errorCode(), null);
+        ends.put(key, one.offset());
       }
     }
     return ends;

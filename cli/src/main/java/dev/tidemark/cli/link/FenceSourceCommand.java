@@ -5,7 +5,9 @@ import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.server.link.TopicFacts;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import picocli.CommandLine.Command;
 
 /** {@code tidemark link fence} and {@code unfence}. */
@@ -39,11 +41,21 @@ abstract class FenceSourceCommand extends TopicsCommand {
     void change(
         SourceFence fence, List<TopicFacts> topics, List<TopicFacts> originals, Changes changes)
         throws CommandException, IOException, InterruptedException {
-      if (!originals.isEmpty()) {
-        fence.requirePossible(originals);
+      List<TopicFacts> wanted = new ArrayList<>(originals);
+      List<TopicFacts> mirrors = topics.stream().filter(one -> one.link().isMirror()).toList();
+      if (named.isEmpty() && !mirrors.isEmpty() && mirrors.size() < topics.size()) {
+        // No later step of a failover would make these writable in either cluster.
+        Set<String> names = Set.copyOf(Site.namesOf(mirrors));
+        wanted.removeIf(one -> names.contains(one.name()));
+        changes.note(
+            "Not promoted, and so not fenced: %s. Move them with 'tidemark link promote %s TOPIC', or name them to fence them."
+                .formatted(list(mirrors), name));
+      }
+      if (!wanted.isEmpty()) {
+        fence.requirePossible(wanted);
         changes.make(
-            "fence %s at the source".formatted(list(originals)),
-            () -> fence.raise(originals, new Polling(timeout)));
+            "fence %s at the source".formatted(list(wanted)),
+            () -> fence.raise(wanted, new Polling(timeout)));
       }
     }
   }

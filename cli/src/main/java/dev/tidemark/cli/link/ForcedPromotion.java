@@ -24,9 +24,8 @@ final class ForcedPromotion {
   private ForcedPromotion() {}
 
   static List<PromotedPartition> run(
-      Site local, List<TopicFacts> mirrors, Changes changes, Polling polling)
+      Site local, List<TopicFacts> mirrors, LeaderReports before, Changes changes, Polling polling)
       throws CommandException, IOException, InterruptedException {
-    LeaderReports before = local.reports(mirrors);
     Map<TopicPartition, List<Long>> open = openTransactions(local, before);
     Map<TopicPartition, Long> ends = new HashMap<>();
     before.leaders().forEach((key, leader) -> ends.put(key, leader.logEndOffset()));

@@ -10,6 +10,7 @@ import picocli.CommandLine.Spec;
     name = "link",
     description = "Makes this cluster follow another, and moves the writers between them.",
     subcommands = {
+      LinkCheckCommand.class,
       LinkCreateCommand.class,
       LinkAlterCommand.class,
       LinkListCommand.class,

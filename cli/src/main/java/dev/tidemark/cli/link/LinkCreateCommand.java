@@ -1,13 +1,10 @@
 package dev.tidemark.cli.link;
 
-import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.cli.common.CommandException;
-import dev.tidemark.cli.common.FailureText;
 import dev.tidemark.cli.common.TextTable;
 import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.metadata.LinkConfig;
-import dev.tidemark.metadata.RejectedException;
 import dev.tidemark.server.link.TopicSync;
 import java.io.IOException;
 import java.util.List;
@@ -28,11 +25,7 @@ final class LinkCreateCommand extends ChangeCommand {
 
   @Override
   protected void validateArguments() throws CommandException {
-    if (!LinkConfig.isValidName(name)) {
-      throw CommandException.usage(
-          "'%s' is not a valid name for a link; use up to 64 lower-case letters, digits, '-' and '_'"
-              .formatted(TextTable.escape(name)));
-    }
+    LinkOptions.requireValidName(name);
     if (options.topics == null) {
       throw CommandException.usage(
           "--topics is missing; give a pattern such as 'orders|payments' or '.*'");
@@ -45,11 +38,7 @@ final class LinkCreateCommand extends ChangeCommand {
     Map<String, String> configs = options.configs(name);
     source.connect(
         other -> {
-          String clusterId = other.clusterId();
-          if (clusterId.equals(local.clusterId())) {
-            throw CommandException.failed(
-                "the source is this cluster itself; give another cluster's address");
-          }
+          String clusterId = LinkOptions.sourceId(local, other);
           configs.put(LinkConfig.key(name, LinkConfig.CLUSTER_ID), clusterId);
           Map<String, String> defaults = local.defaults();
           if (!defaults.entrySet().containsAll(configs.entrySet())) {
@@ -74,12 +63,7 @@ final class LinkCreateCommand extends ChangeCommand {
   private void create(Site local, Site other, Map<String, String> configs, Changes changes)
       throws CommandException, IOException, InterruptedException {
     requireConfigDirs(local);
-    try {
-      LinkConfig.check(configs.keySet(), configs);
-    } catch (RejectedException e) {
-      throw CommandException.usage(FailureText.of(e));
-    }
-    LinkConfig link = requireNonNull(LinkConfig.all(configs).get(name));
+    LinkConfig link = LinkOptions.parse(name, configs);
     TopicSync plan = TopicSync.plan(link, other.admin(), local.admin());
     LinkOptions.store(
         local,
@@ -92,6 +76,10 @@ final class LinkCreateCommand extends ChangeCommand {
             ? "It has no new topic to mirror yet."
             : "It mirrors " + String.join(", ", plan.newTopics()) + ".");
     plan.problems().forEach(changes::note);
+    if (!plan.skipped().isEmpty() || !plan.configsLeftBehind().isEmpty()) {
+      changes.note(
+          "Some topics or configs stay behind; see 'tidemark link check %s'.".formatted(name));
+    }
   }
 
   private void requireConfigDirs(Site local) throws CommandException, IOException {

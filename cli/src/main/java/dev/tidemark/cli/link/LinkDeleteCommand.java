@@ -3,8 +3,10 @@ package dev.tidemark.cli.link;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.server.link.Calls;
+import dev.tidemark.server.link.OffsetLedger;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigsOptions;
@@ -38,5 +40,21 @@ final class LinkDeleteCommand extends ChangeCommand {
             .incrementalAlterConfigs(request, new AlterConfigsOptions().validateOnly(true))
             .all());
     changes.make(change, () -> local.alter(request, change));
+    if (!changes.isDryRun()) {
+      deleteLedger(local, changes);
+    }
+  }
+
+  private void deleteLedger(Site local, Changes changes) throws InterruptedException {
+    String group = OffsetLedger.groupOf(name);
+    String action = "delete the link's group " + group;
+    try {
+      if (Calls.await(action, local.admin().listGroups().all()).stream()
+          .anyMatch(one -> one.groupId().equals(group))) {
+        Calls.await(action, local.admin().deleteConsumerGroups(List.of(group)).all());
+      }
+    } catch (IOException e) {
+      changes.note(e.getMessage() + " It expires by itself.");
+    }
   }
 }

@@ -106,7 +106,7 @@ final class LinkDescribeCommand extends AdminCommand {
             System.out.println(
                 "Group offsets: "
                     + (age == null
-                        ? "none copied yet; the link's user needs Describe on the groups."
+                        ? "none copied. They wait for the mirrors' records, and the link sees only groups that its user may describe."
                         : "as of " + age + " s ago."));
             System.out.println("Share groups: not copied; see docs/links.md.");
           }

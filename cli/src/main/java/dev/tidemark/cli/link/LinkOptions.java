@@ -1,11 +1,15 @@
 package dev.tidemark.cli.link;
 
 import static dev.tidemark.server.link.Calls.await;
+import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.DurationConverter;
+import dev.tidemark.cli.common.FailureText;
 import dev.tidemark.cli.common.SizeConverter;
+import dev.tidemark.cli.common.TextTable;
 import dev.tidemark.metadata.LinkConfig;
+import dev.tidemark.metadata.RejectedException;
 import dev.tidemark.server.link.TopicSync;
 import java.io.IOException;
 import java.time.Duration;
@@ -110,5 +114,34 @@ final class LinkOptions {
                         .getOrDefault("", Map.of())
                         .entrySet()
                         .containsAll(configs.entrySet())));
+  }
+
+  static void requireValidName(String name) throws CommandException {
+    if (!LinkConfig.isValidName(name)) {
+      throw CommandException.usage(
+          "'%s' is not a valid name for a link; use up to 64 lower-case letters, digits, '-' and '_'"
+              .formatted(TextTable.escape(name)));
+    }
+  }
+
+  /** The cluster id for a new link. */
+  static String sourceId(Site local, Site other)
+      throws CommandException, IOException, InterruptedException {
+    String clusterId = other.clusterId();
+    if (clusterId.equals(local.clusterId())) {
+      throw CommandException.failed(
+          "the source is this cluster itself; give another cluster's address");
+    }
+    return clusterId;
+  }
+
+  /** Validates a link's configs as the controller would. */
+  static LinkConfig parse(String name, Map<String, String> configs) throws CommandException {
+    try {
+      LinkConfig.check(LinkConfig.keys(name), configs);
+    } catch (RejectedException e) {
+      throw CommandException.usage(FailureText.of(e));
+    }
+    return requireNonNull(LinkConfig.all(configs).get(name));
   }
 }

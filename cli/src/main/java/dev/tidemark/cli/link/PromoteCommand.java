@@ -2,11 +2,10 @@ package dev.tidemark.cli.link;
 
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.FailureText;
-import dev.tidemark.link.OffsetSync;
+import dev.tidemark.link.SyncStatus;
 import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.server.diagnosis.Phrases;
-import dev.tidemark.server.link.GroupOffsets;
 import dev.tidemark.server.link.LeaderReports;
 import dev.tidemark.server.link.TopicFacts;
 import dev.tidemark.server.link.TopicSync;
@@ -16,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +25,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "promote",
     description =
-        "Makes mirrors writable. It first fences the source and waits for its last records and group offsets, unless --force is given.")
+        "Makes mirrors writable. It first checks that they are ready, fences the source and waits for its last records and group offsets, unless --force is given.")
 final class PromoteCommand extends TopicsCommand {
   private static final Duration SWITCH_TIMEOUT = Duration.ofSeconds(30);
 
@@ -44,10 +42,9 @@ final class PromoteCommand extends TopicsCommand {
 
   @Option(
       names = "--allow-active-groups",
-      description = "Promote although a group whose offsets follow has members at the source.")
+      description =
+          "Promote although a group whose offsets follow reads the topics at the source, or reads them here without those offsets.")
   boolean allowActiveGroups;
-
-  private @Nullable String lateRecords;
 
   @Override
   protected void validateArguments() throws CommandException {
@@ -71,15 +68,34 @@ final class PromoteCommand extends TopicsCommand {
     if (!force) {
       source.connect(link, other -> promotePlanned(link, local, other, topics, mirrors, changes));
     } else if (!mirrors.isEmpty()) {
+      LeaderReports before = local.reports(mirrors);
       List<PromotedPartition> partitions =
-          ForcedPromotion.run(local, mirrors, changes, new Polling(timeout));
+          ForcedPromotion.run(local, mirrors, before, changes, new Polling(timeout));
       results.put("partitions", partitions);
       if (printsText()) {
         PromotedPartition.print(partitions);
       }
+      reportOffsets(link, before.sync(name), changes);
       changes.note(
           "If the source returns, stop its writers at once: tidemark link fence %s%s --source-command-config FILE"
               .formatted(name, bootstrap.asOption()));
+    }
+  }
+
+  private void reportOffsets(LinkConfig link, @Nullable SyncStatus sync, Changes changes) {
+    if (link.groups().isEmpty()) {
+      changes.note("The link has no groups, so it has copied no offsets.");
+    } else if (sync == null || sync.offsetsAgeMs() < 0) {
+      changes.note(
+          "The age of the group offsets is unknown, and groups may have none. Check them before their consumers start.");
+    } else {
+      results.put("offsetsAgeMs", sync.offsetsAgeMs());
+      changes.note(
+          "The group offsets are as of %s s ago."
+              .formatted(Phrases.number(sync.offsetsAgeMs() / 1000.0)));
+    }
+    if (sync != null) {
+      sync.problems().forEach(problem -> changes.note("The link reports: " + problem));
     }
   }
 
@@ -98,11 +114,20 @@ final class PromoteCommand extends TopicsCommand {
                 .formatted(topic.name()));
       }
     }
+    TopicSync plan = TopicSync.plan(link, other.admin(), local.admin());
     if (named.isEmpty()) {
-      requireAllMirrored(TopicSync.plan(link, other.admin(), local.admin()));
+      requireAllMirrored(plan);
     }
+    var offsets =
+        new PromotionOffsets(
+            link, local.offsetsFrom(other, name), mirrors, allowActiveGroups, changes);
     if (!mirrors.isEmpty()) {
-      drain(link, local, other, mirrors, changes);
+      List<TopicFacts> originals = PromotionChecks.originals(local, other, mirrors);
+      var left = LeftBehind.find(link, local, other, plan, Set.copyOf(Site.namesOf(mirrors)));
+      results.put("leftBehind", left);
+      left.forEach(item -> changes.note(item.sentence()));
+      requireReady(link, local, other, originals, offsets);
+      drain(link, local, other, originals, offsets, changes);
       // From here on the fence stays, whatever fails: the request may have taken effect.
       changes.make(
           "promote " + list(mirrors),
@@ -118,7 +143,13 @@ final class PromoteCommand extends TopicsCommand {
           changes);
     }
     if (!changes.isDryRun() && !topics.isEmpty()) {
-      findLateRecords(local, other, Site.namesOf(topics), Site.namesOf(mirrors), changes);
+      try {
+        verify(local, other, Site.namesOf(topics), Site.namesOf(mirrors), offsets, changes);
+      } catch (CommandException | IOException e) {
+        changes.difference(
+            "the topics are promoted, but the clusters could not be compared: %s; run the command again"
+                .formatted(FailureText.clause(e)));
+      }
     }
   }
 
@@ -146,36 +177,41 @@ final class PromoteCommand extends TopicsCommand {
     }
   }
 
+  /** Finds what would fail the promotion, while the source still takes writes. */
+  private void requireReady(
+      LinkConfig link, Site local, Site other, List<TopicFacts> originals, PromotionOffsets offsets)
+      throws CommandException, InterruptedException {
+    try {
+      if (!sourceStopped) {
+        PromotionChecks.requireUnpaused(link);
+        new SourceFence(other).requirePossible(originals);
+      }
+      local.validateState(originals, TopicLink.State.WRITABLE);
+      var current = requireIdleGroups(other, link.groups(), originals, allowActiveGroups);
+      Polling polling = new Polling(timeout);
+      polling.until(new ReadinessWait(local, other, originals));
+      offsets.prepare(current, polling);
+    } catch (CommandException | IOException e) {
+      throw CommandException.failed(
+          FailureText.clause(e) + "; this run has fenced and promoted nothing");
+    }
+  }
+
   /**
    * Fences the source and copies all that it has. Lifts a fence that it has raised if that fails.
    */
   private void drain(
-      LinkConfig link, Site local, Site other, List<TopicFacts> mirrors, Changes changes)
+      LinkConfig link,
+      Site local,
+      Site other,
+      List<TopicFacts> originals,
+      PromotionOffsets offsets,
+      Changes changes)
       throws CommandException, IOException, InterruptedException {
-    List<TopicFacts> originals = SourceFence.originals(other, mirrors);
-    LeaderReports reports = local.reports(mirrors);
-    for (TopicPartition partition : TopicFacts.partitionsOf(mirrors)) {
-      CatchUpWait.requireRunning(partition, reports.mirror(partition));
-    }
-    if (originals.size() < mirrors.size()) {
-      List<String> gone = new ArrayList<>(Site.namesOf(mirrors));
-      gone.removeAll(Site.namesOf(originals));
-      throw CommandException.failed(
-          "the source no longer has the original of %s, which can only be promoted with --force"
-              .formatted(Phrases.firstAndCount(gone)));
-    }
-    Set<String> unused = requireIdleGroups(other, link.groups(), mirrors, allowActiveGroups);
-    List<String> shareGroups = other.offsets().shareGroups(".*");
-    if (!shareGroups.isEmpty()) {
-      System.err.printf(
-          "The state of share groups is not copied (%s). Before their consumers move, set their start offsets here with 'tidemark group reset-offsets --share'.%n",
-          Phrases.firstAndCount(shareGroups));
-    }
     Polling polling = new Polling(timeout);
     SourceFence fence = new SourceFence(other);
     List<TopicFacts> raised = new ArrayList<>();
     if (!sourceStopped) {
-      fence.requirePossible(originals);
       raised.addAll(originals);
       raised.removeAll(fence.fenced(originals));
     }
@@ -187,11 +223,9 @@ final class PromoteCommand extends TopicsCommand {
       }
       changes.make(
           "copy the source's last records",
-          () -> polling.until(new CatchUpWait(link, local, other, mirrors)));
+          () -> polling.until(new CatchUpWait(link, local, other, originals)));
       if (!link.groups().isEmpty()) {
-        changes.make(
-            "copy the groups' last offsets",
-            () -> copyOffsets(link, local, other, mirrors, changes, polling));
+        changes.make("copy the groups' last offsets", () -> offsets.copyLast(polling));
       }
     } catch (CommandException | IOException | KafkaException e) {
       throw CommandException.failed(
@@ -222,48 +256,14 @@ final class PromoteCommand extends TopicsCommand {
     }
   }
 
-  /**
-   * The data is complete, so the offsets need not wait for it, but for the last transactions' ends.
-   */
-  private static void copyOffsets(
-      LinkConfig link,
+  /** A super user passes the fence at Kafka, and {@code --source-stopped} may be wrong. */
+  private void verify(
       Site local,
       Site other,
-      List<TopicFacts> mirrors,
-      Changes changes,
-      Polling polling)
-      throws CommandException, IOException, InterruptedException {
-    Set<String> topics = Set.copyOf(Site.namesOf(mirrors));
-    polling.until(
-        () -> {
-          List<String> groups = other.offsets().groups(link.groups());
-          var offsets = other.offsets().read(groups, topics, false);
-          if (!offsets.equals(other.offsets().read(groups, topics, true))) {
-            return "a group's offsets are changing at the source";
-          }
-          OffsetSync rules = new OffsetSync();
-          rules.onRead(offsets, 0);
-          Set<TopicPartition> partitions =
-              offsets.keySet().stream().map(OffsetSync.Key::partition).collect(Collectors.toSet());
-          var own = local.offsets().read(GroupOffsets.groupsOf(offsets), topics, false);
-          requireCommitted(local.offsets().commit(rules.due(partitions, own)), changes);
-          own.entrySet()
-              .removeIf(
-                  one ->
-                      one.getValue().offset()
-                          <= offsets.getOrDefault(one.getKey(), one.getValue()).offset());
-          for (String group : GroupOffsets.groupsOf(own)) {
-            changes.note(
-                "The group %s is further here than at the source, and stays so. Reset it if it has not read here."
-                    .formatted(group));
-          }
-          return null;
-        });
-  }
-
-  /** A super user passes the fence at Kafka, and {@code --source-stopped} may be wrong. */
-  private void findLateRecords(
-      Site local, Site other, List<String> names, List<String> justDrained, Changes changes)
+      List<String> names,
+      List<String> justDrained,
+      PromotionOffsets offsets,
+      Changes changes)
       throws CommandException, IOException, InterruptedException {
     List<TopicFacts> promoted =
         local.topics(names).values().stream()
@@ -285,24 +285,20 @@ final class PromoteCommand extends TopicsCommand {
               unknown.clear();
               unknown.addAll(EpochEnds.inexact(local, copied));
               unknown.removeIf(key -> justDrained.contains(key.topic()));
-              lateRecords = longer.isEmpty() ? null : Phrases.firstAndCount(longer);
+              offsets.verify(common);
+              if (!longer.isEmpty()) {
+                changes.difference(
+                    "the topics are promoted, but the source has records in %s that this cluster lacks; stop whoever writes there, and copy those records by hand"
+                        .formatted(Phrases.firstAndCount(longer)));
+              }
               return null;
             });
     if (!unknown.isEmpty()) {
       changes.note(
           "%s has deleted the records from before its promotion, so it is unknown whether the source has others."
               .formatted(Phrases.firstAndCount(unknown)));
-    } else if (lateRecords == null) {
+    } else if (!changes.hasDifferences()) {
       changes.note("Nothing was lost. Point the clients at this cluster.");
-    }
-  }
-
-  @Override
-  void afterOutput() throws CommandException {
-    if (lateRecords != null) {
-      throw CommandException.failed(
-          "the topics are promoted, but the source has records in %s that this cluster lacks; stop whoever writes there, and copy those records by hand"
-              .formatted(lateRecords));
     }
   }
 }

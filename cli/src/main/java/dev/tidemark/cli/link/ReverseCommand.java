@@ -10,6 +10,7 @@ import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.server.diagnosis.Phrases;
 import dev.tidemark.server.link.GroupOffsets;
+import dev.tidemark.server.link.OffsetSites;
 import dev.tidemark.server.link.TopicFacts;
 import dev.tidemark.server.link.TopicSync;
 import java.io.IOException;
@@ -57,23 +58,26 @@ final class ReverseCommand extends TopicsCommand {
   void change(Site local, Changes changes)
       throws CommandException, IOException, InterruptedException {
     LinkConfig link = local.link(name);
-    source.connect(link, other -> reverse(local, other, changes));
+    source.connect(link, other -> reverse(link, local, other, changes));
   }
 
-  private void reverse(Site local, Site other, Changes changes)
+  private void reverse(LinkConfig link, Site local, Site other, Changes changes)
       throws CommandException, IOException, InterruptedException {
     Set<String> names =
         named.isEmpty() ? TopicFacts.names(local.admin(), local.side()) : new TreeSet<>(named);
     SortedMap<String, TopicFacts> own = local.topics(names);
     SortedMap<String, TopicFacts> promoted =
         other.topics(named.isEmpty() ? common(names, other) : names);
-    List<TopicFacts> topics =
-        reversible(names, own, promoted, changes).stream()
-            .filter(topic -> !topic.link().isMirror())
-            .toList();
+    List<TopicFacts> all = reversible(names, own, promoted, changes);
+    List<TopicFacts> topics = all.stream().filter(topic -> !topic.link().isMirror()).toList();
     if (!topics.isEmpty()) {
       promoted.keySet().retainAll(Site.namesOf(topics));
       reverse(local, other, topics, promoted, changes);
+    }
+    if (!changes.isDryRun()) {
+      List<TopicFacts> mirrors =
+          all.stream().filter(one -> !one.link().isMirror() || one.isMirrorOf(name)).toList();
+      new ReversalCheck(local, other, mirrors).run(link, timeout, changes);
     }
   }
 
@@ -145,12 +149,13 @@ final class ReverseCommand extends TopicsCommand {
       Map<String, TopicFacts> promoted,
       Changes changes)
       throws CommandException, IOException, InterruptedException {
-    Set<String> groups = requireIdleGroups(local, ".*", topics, allowActiveGroups);
+    Set<String> groups =
+        GroupOffsets.groupsOf(requireIdleGroups(local, ".*", topics, allowActiveGroups));
     Polling polling = new Polling(timeout);
     List<TopicPartition> unknown = new ArrayList<>();
     polling.until(
         () -> {
-          unknown.addAll(EpochEnds.inexact(other, EpochEnds.ofCopies(other, promoted.values())));
+          unknown.addAll(withUnknownLoss(local, other, topics, promoted.values()));
           return null;
         });
     if (!unknown.isEmpty() && !acceptUnknownLoss) {
@@ -174,7 +179,7 @@ final class ReverseCommand extends TopicsCommand {
           }
           return null;
         });
-    lowerOffsets(local, groups, topics, kept, changes);
+    lowerOffsets(local.offsetsFrom(other, name), groups, topics, kept, changes);
     restartShareGroups(local.offsets(), truncations, changes);
     changes.make(
         "make %s follow the link %s".formatted(list(topics), name),
@@ -196,6 +201,25 @@ final class ReverseCommand extends TopicsCommand {
     } else if (unknown.isEmpty()) {
       changes.note("No record is lost.");
     }
+  }
+
+  /** The partitions with records here that the other cluster can no longer compare with its own. */
+  private static List<TopicPartition> withUnknownLoss(
+      Site local, Site other, List<TopicFacts> topics, Collection<TopicFacts> promoted)
+      throws IOException {
+    Map<TopicPartition, Long> copies = EpochEnds.ofCopies(other, promoted);
+    copies.keySet().retainAll(Set.copyOf(TopicFacts.partitionsOf(topics)));
+    local
+        .reports(topics)
+        .leaders()
+        .forEach(
+            (key, own) -> {
+              if (own.logStartOffset()
+                  >= Math.min(own.logEndOffset(), copies.getOrDefault(key, 0L))) {
+                copies.remove(key);
+              }
+            });
+    return EpochEnds.inexact(other, copies);
   }
 
   private static void leaveQuorumCommit(
@@ -251,15 +275,15 @@ final class ReverseCommand extends TopicsCommand {
 
   /** A librdkafka consumer would skip the new records below an offset from the lost tail. */
   private static void lowerOffsets(
-      Site local,
+      OffsetSites sites,
       Set<String> groups,
       List<TopicFacts> topics,
       Map<TopicPartition, Long> kept,
       Changes changes)
       throws CommandException, IOException, InterruptedException {
     Map<OffsetSync.Key, OffsetAndMetadata> lowered = new HashMap<>();
-    local
-        .offsets()
+    sites
+        .local()
         .read(groups, Set.copyOf(Site.namesOf(topics)), false)
         .forEach(
             (key, offset) -> {
@@ -271,7 +295,7 @@ final class ReverseCommand extends TopicsCommand {
     if (!lowered.isEmpty()) {
       changes.make(
           "lower the offsets of " + String.join(", ", GroupOffsets.groupsOf(lowered)),
-          () -> requireCommitted(local.offsets().commit(lowered), changes));
+          () -> noteKept(commitUnlessRead(sites, lowered), changes));
     }
   }
 }

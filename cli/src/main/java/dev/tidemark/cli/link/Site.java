@@ -8,6 +8,8 @@ import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.server.link.GroupOffsets;
 import dev.tidemark.server.link.LeaderReports;
+import dev.tidemark.server.link.OffsetLedger;
+import dev.tidemark.server.link.OffsetSites;
 import dev.tidemark.server.link.TopicFacts;
 import dev.tidemark.server.link.TopicSync;
 import dev.tidemark.server.survey.ClusterCalls;
@@ -22,6 +24,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.AlterConfigsOptions;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
 
@@ -88,6 +91,12 @@ record Site(String side, Admin admin, ClusterCalls calls) {
     return new GroupOffsets(admin, side);
   }
 
+  /** Commands have their own transactional id, so that they do not fence the link's broker. */
+  OffsetSites offsetsFrom(Site source, String link) {
+    return new OffsetSites(
+        source.offsets(), offsets(), calls, OffsetLedger.groupOf(link) + ".command");
+  }
+
   LeaderReports reports(Collection<TopicFacts> topics) throws IOException {
     return LeaderReports.fetch(calls, TopicFacts.partitionsOf(topics));
   }
@@ -111,20 +120,10 @@ record Site(String side, Admin admin, ClusterCalls calls) {
       Function<TopicFacts, Map<String, String>> configs,
       Polling polling)
       throws CommandException, IOException, InterruptedException {
-    String action = "set the state " + state.word();
-    Map<ConfigResource, Collection<AlterConfigOp>> batch = new LinkedHashMap<>();
-    int partitions = 0;
-    for (TopicFacts topic : topics) {
-      if (!batch.isEmpty() && partitions + topic.partitions() > MAX_SWITCHED) {
-        alter(batch, action);
-        batch.clear();
-        partitions = 0;
-      }
-      batch.put(TopicFacts.resource(topic.name()), TopicSync.setting(configs.apply(topic)));
-      partitions += topic.partitions();
+    for (var batch : batches(topics, configs)) {
+      alter(batch, "set the state " + state.word());
     }
-    if (!batch.isEmpty()) {
-      alter(batch, action);
+    if (!topics.isEmpty()) {
       List<String> names = namesOf(topics);
       awaitEveryBroker(
           "the state " + state.word(),
@@ -136,6 +135,33 @@ record Site(String side, Admin admin, ClusterCalls calls) {
                   .stream()
                   .allMatch(values -> TopicLink.of(values).state() == state));
     }
+  }
+
+  /** Fails if the cluster would reject {@link #setState}, as for a missing right. */
+  void validateState(List<TopicFacts> topics, TopicLink.State state)
+      throws IOException, InterruptedException {
+    for (var batch : batches(topics, topic -> Map.of(TopicLink.STATE, state.word()))) {
+      await(
+          "set the state %s in %s".formatted(state.word(), side),
+          admin.incrementalAlterConfigs(batch, new AlterConfigsOptions().validateOnly(true)).all());
+    }
+  }
+
+  private static List<Map<ConfigResource, Collection<AlterConfigOp>>> batches(
+      List<TopicFacts> topics, Function<TopicFacts, Map<String, String>> configs) {
+    List<Map<ConfigResource, Collection<AlterConfigOp>>> batches = new ArrayList<>();
+    int partitions = 0;
+    for (TopicFacts topic : topics) {
+      if (batches.isEmpty() || partitions + topic.partitions() > MAX_SWITCHED) {
+        batches.add(new LinkedHashMap<>());
+        partitions = 0;
+      }
+      batches
+          .get(batches.size() - 1)
+          .put(TopicFacts.resource(topic.name()), TopicSync.setting(configs.apply(topic)));
+      partitions += topic.partitions();
+    }
+    return batches;
   }
 
   /** A question to one broker. */

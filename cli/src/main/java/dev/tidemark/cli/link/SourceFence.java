@@ -52,6 +52,11 @@ final class SourceFence {
         new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL), DENY_WRITE);
   }
 
+  /** Whether an ACL has the form of a fence. */
+  static boolean isFence(AclBinding acl) {
+    return acl.equals(aclOf(acl.pattern().name()));
+  }
+
   private static AclBindingFilter allOnTopics() {
     return new AclBindingFilter(
         new ResourcePatternFilter(ResourceType.TOPIC, null, PatternType.ANY),

@@ -2,12 +2,14 @@ package dev.tidemark.cli.link;
 
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.server.link.Calls;
+import dev.tidemark.server.link.DeletedTopics;
 import dev.tidemark.server.link.TopicFacts;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AclBinding;
@@ -22,7 +24,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "sync-acls",
     description =
-        "Copies the source's ACLs on topics, groups and transactional ids, except the link's fence. Users are not copied.")
+        "Copies the source's ACLs on topics, groups and transactional ids, except the links' fences. Users are not copied.")
 final class SyncAclsCommand extends ChangeCommand {
   private static final Set<ResourceType> COPIED =
       EnumSet.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.TRANSACTIONAL_ID);
@@ -50,11 +52,16 @@ final class SyncAclsCommand extends ChangeCommand {
       throws CommandException, IOException, InterruptedException {
     Set<AclBinding> wanted = acls(other);
     Set<AclBinding> present = acls(local);
-    for (TopicFacts topic : local.topicsOf(name)) {
-      if (!present.contains(SourceFence.aclOf(topic.name()))
-          && wanted.remove(SourceFence.aclOf(topic.name()))) {
-        changes.note(
-            "Not copied, since it is the fence: " + text(SourceFence.aclOf(topic.name())) + ".");
+    List<AclBinding> denials =
+        wanted.stream().filter(acl -> SourceFence.isFence(acl) && !present.contains(acl)).toList();
+    Map<String, TopicFacts> topics = local.topics(TopicFacts.names(local.admin(), local.side()));
+    DeletedTopics deleted = new DeletedTopics(local.admin(), other.clusterId());
+    for (AclBinding acl : denials) {
+      TopicFacts topic = topics.get(acl.pattern().name());
+      if ((topic != null && !topic.link().name().isEmpty())
+          || deleted.contains(acl.pattern().name())) {
+        wanted.remove(acl);
+        changes.note("Not copied, since it is the fence: " + text(acl) + ".");
       }
     }
     for (AclBinding acl : wanted) {
@@ -88,7 +95,7 @@ final class SyncAclsCommand extends ChangeCommand {
         .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
-  private static String text(AclBinding acl) {
+  static String text(AclBinding acl) {
     return "%s %s to %s from %s on %s %s (%s)"
         .formatted(
             acl.entry().permissionType(),

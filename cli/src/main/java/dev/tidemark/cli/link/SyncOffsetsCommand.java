@@ -1,20 +1,24 @@
 package dev.tidemark.cli.link;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.link.MirrorStatus;
 import dev.tidemark.link.OffsetSync;
 import dev.tidemark.metadata.LinkConfig;
+import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.server.link.GroupOffsets;
 import dev.tidemark.server.link.LeaderReports;
-import dev.tidemark.server.link.OffsetCopy;
+import dev.tidemark.server.link.OffsetChanges;
+import dev.tidemark.server.link.OffsetSites;
 import dev.tidemark.server.link.TopicFacts;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import picocli.CommandLine.Command;
@@ -24,7 +28,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "sync-offsets",
     description =
-        "Copies the offsets of the link's groups now, where they are higher. A group with members keeps its own.")
+        "Copies the offsets of the link's groups now, except in topics that a group's members read. A promoted topic gets the missing ones and, if it is named, the higher ones.")
 final class SyncOffsetsCommand extends TopicsCommand {
   @Option(
       names = "--to-source",
@@ -41,46 +45,82 @@ final class SyncOffsetsCommand extends TopicsCommand {
           "the link has no groups; set them with 'tidemark link alter %s --groups REGEX'"
               .formatted(name));
     }
-    List<TopicFacts> topics =
-        selected(local).stream().filter(topic -> topic.link().isMirror()).toList();
-    source.connect(
-        link,
-        other -> {
-          List<String> running = Site.namesOf(SourceFence.originals(other, topics));
-          List<TopicFacts> mirrors =
-              topics.stream().filter(topic -> running.contains(topic.name())).toList();
-          Map<OffsetSync.Key, OffsetAndMetadata> due =
-              toSource
-                  ? dueAtSource(link, local, other, mirrors)
-                  : dueHere(link, local, other, mirrors);
-          if (!due.isEmpty()) {
-            Site target = toSource ? other : local;
-            changes.make(
-                "commit the offsets of %s in %s"
-                    .formatted(String.join(", ", GroupOffsets.groupsOf(due)), target.side()),
-                () -> requireCommitted(target.offsets().commit(due), changes));
-          }
-        });
+    List<TopicFacts> topics = selected(local);
+    source.connect(link, other -> sync(link, local, other, topics, changes));
   }
 
-  private Map<OffsetSync.Key, OffsetAndMetadata> dueHere(
-      LinkConfig link, Site local, Site other, List<TopicFacts> mirrors)
+  private void sync(
+      LinkConfig link, Site local, Site other, List<TopicFacts> topics, Changes changes)
       throws CommandException, IOException, InterruptedException {
-    OffsetCopy copy = new OffsetCopy(new OffsetSync(), other.admin(), local.admin(), local.calls());
-    copy.read(link, mirrors);
-    Map<OffsetSync.Key, OffsetAndMetadata> due = new HashMap<>();
-    new Polling(timeout)
-        .until(
-            () -> {
-              var found = copy.due(mirrors);
-              if (found == null) {
-                return copy.awaited()
-                    + " lacks records or transaction markers that the offsets depend on";
-              }
-              due.putAll(found);
-              return null;
-            });
-    return due;
+    Set<String> originals = Set.copyOf(Site.namesOf(SourceFence.originals(other, topics)));
+    Map<TopicLink.State, List<TopicFacts>> byState =
+        topics.stream()
+            .filter(topic -> originals.contains(topic.name()))
+            .collect(Collectors.groupingBy(topic -> topic.link().state()));
+    List<TopicFacts> mirrors = byState.getOrDefault(TopicLink.State.MIRROR, List.of());
+    if (toSource) {
+      var due = dueAtSource(link, local, other, mirrors);
+      commit(
+          GroupOffsets.groupsOf(due),
+          other,
+          changes,
+          () -> requireCommitted(other.offsets().commit(due), changes));
+      return;
+    }
+    OffsetSites sites = local.offsetsFrom(other, name);
+    OffsetChanges mirrored = OffsetsWait.run(link, sites, mirrors, new Polling(timeout), changes);
+    if (mirrored != null) {
+      commit(
+          mirrored.groups(),
+          local,
+          changes,
+          () -> {
+            mirrored.apply();
+            GroupOffsets.requireNone(mirrored.failures());
+          });
+      GroupOffsets.requireNone(mirrored.failures());
+      noteKept(mirrored.reading(), changes);
+    }
+    List<TopicFacts> promoted = byState.get(TopicLink.State.WRITABLE);
+    if (promoted != null) {
+      var due = dueAfterPromotion(link, local, other, promoted);
+      commit(
+          GroupOffsets.groupsOf(due),
+          local,
+          changes,
+          () -> noteKept(commitUnlessRead(sites, due), changes));
+    }
+  }
+
+  private static void commit(Set<String> groups, Site target, Changes changes, Changes.Step step)
+      throws CommandException, IOException, InterruptedException {
+    if (!groups.isEmpty()) {
+      changes.make(
+          "commit the offsets of %s in %s".formatted(String.join(", ", groups), target.side()),
+          step);
+    }
+  }
+
+  /** A lower offset here may be a deliberate reset, which a run for a later wave must not undo. */
+  private Map<OffsetSync.Key, OffsetAndMetadata> dueAfterPromotion(
+      LinkConfig link, Site local, Site other, List<TopicFacts> promoted)
+      throws IOException, InterruptedException {
+    Set<String> topics = Set.copyOf(Site.namesOf(promoted));
+    Map<TopicPartition, Long> shared = EpochEnds.ofCommonRecords(local, promoted, other, promoted);
+    var offsets = other.offsets().read(other.offsets().groups(link.groups()), topics, false);
+    offsets.keySet().removeIf(key -> !shared.containsKey(key.partition()));
+    offsets.replaceAll(
+        (key, offset) -> {
+          long end = requireNonNull(shared.get(key.partition()));
+          return offset.offset() <= end ? offset : new OffsetAndMetadata(end, offset.metadata());
+        });
+    var own = local.offsets().read(GroupOffsets.groupsOf(offsets), topics, false);
+    return GroupOffsets.filter(
+        offsets,
+        key ->
+            named.isEmpty()
+                ? !own.containsKey(key)
+                : GroupOffsets.offsetOf(own, key) < GroupOffsets.offsetOf(offsets, key));
   }
 
   private static Map<OffsetSync.Key, OffsetAndMetadata> dueAtSource(

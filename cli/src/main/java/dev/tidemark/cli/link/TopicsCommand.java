@@ -3,8 +3,11 @@ package dev.tidemark.cli.link;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.DurationConverter;
 import dev.tidemark.cli.common.TextTable;
+import dev.tidemark.link.OffsetSync;
 import dev.tidemark.server.diagnosis.Phrases;
+import dev.tidemark.server.link.GroupMembers;
 import dev.tidemark.server.link.GroupOffsets;
+import dev.tidemark.server.link.OffsetSites;
 import dev.tidemark.server.link.TopicFacts;
 import java.io.IOException;
 import java.time.Duration;
@@ -13,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -52,25 +56,39 @@ abstract class TopicsCommand extends ChangeCommand {
     return List.copyOf(topics.values());
   }
 
-  /**
-   * Fails if a group with offsets in these topics has members. Returns all groups with such
-   * offsets.
-   */
-  static Set<String> requireIdleGroups(
+  /** Fails if a group's members read one of these topics. Returns the groups' offsets in them. */
+  static Map<OffsetSync.Key, OffsetAndMetadata> requireIdleGroups(
       Site site, String pattern, List<TopicFacts> topics, boolean allowsActive)
       throws CommandException, IOException, InterruptedException {
-    GroupOffsets offsets = site.offsets();
-    Set<String> groups =
-        GroupOffsets.groupsOf(
-            offsets.read(offsets.groups(pattern), Set.copyOf(Site.namesOf(topics)), false));
-    List<String> active =
-        allowsActive || groups.isEmpty() ? List.of() : offsets.withMembers(groups);
-    if (!active.isEmpty()) {
-      throw CommandException.failed(
-          "the group %s still has members in %s; stop its consumers and let their sessions expire, or give --allow-active-groups, after which they may read records again"
-              .formatted(TextTable.escape(Phrases.firstAndCount(active)), site.side()));
+    var offsets =
+        site.offsets()
+            .read(site.offsets().groups(pattern), Set.copyOf(Site.namesOf(topics)), false);
+    if (!allowsActive) {
+      GroupMembers members = site.offsets().members(GroupOffsets.groupsOf(offsets));
+      Set<String> active = GroupOffsets.groupsOf(GroupOffsets.filter(offsets, members::mayRead));
+      if (!active.isEmpty()) {
+        throw CommandException.failed(
+            "the group %s still has members in %s; stop its consumers and let their sessions expire, or give --allow-active-groups, after which they may read records again"
+                .formatted(
+                    TextTable.escape(Phrases.firstAndCount(List.copyOf(active))), site.side()));
+      }
     }
-    return groups;
+    return offsets;
+  }
+
+  /** Commits offsets here, except in topics that a group's members read. Returns those groups. */
+  static Set<String> commitUnlessRead(
+      OffsetSites sites, Map<OffsetSync.Key, OffsetAndMetadata> offsets)
+      throws IOException, InterruptedException {
+    GroupMembers members = sites.local().members(GroupOffsets.groupsOf(offsets));
+    GroupOffsets.requireNone(
+        sites.commit(GroupOffsets.filter(offsets, key -> !members.mayRead(key)), members));
+    return GroupOffsets.groupsOf(GroupOffsets.filter(offsets, members::mayRead));
+  }
+
+  static void noteKept(Set<String> groups, Changes changes) {
+    groups.forEach(
+        group -> changes.note("The group %s has members, and keeps its offsets.".formatted(group)));
   }
 
   /** Fails for the first group that rejected its offsets, unless it merely has members. */
@@ -80,8 +98,8 @@ abstract class TopicsCommand extends ChangeCommand {
       if (!GroupOffsets.isActive(failure.getValue())) {
         throw failure.getValue();
       }
-      changes.note("The group %s has members, and keeps its offsets.".formatted(failure.getKey()));
     }
+    noteKept(failures.keySet(), changes);
   }
 
   static String list(List<TopicFacts> topics) {

@@ -7,11 +7,13 @@ import dev.tidemark.cli.common.ExitCodes;
 import dev.tidemark.client.Consistency;
 import dev.tidemark.client.TidemarkClient;
 import dev.tidemark.client.Token;
+import dev.tidemark.server.survey.ClusterCalls;
 import dev.tidemark.testing.Await;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -91,17 +93,27 @@ class LinkCommandsTest {
   void aPromotionThatTimesOutLiftsItsFence() throws Exception {
     next.link(old);
     next.awaitCaughtUp();
-    next.run("link alter l --rate 0").requireSuccess();
-    // A Fetch request from before the pause may take the first one.
-    old.produce("t", "d").requireSuccess();
-    old.produce("t", "e").requireSuccess();
+    try (var first = old.transactional("first");
+        var second = old.transactional("second")) {
+      // Brief transactions pass the checks. They overlap, so the fence leaves one open.
+      var writing =
+          ClusterCalls.async(
+              () -> {
+                first.beginTransaction();
+                for (int turn = 0; ; turn++) {
+                  var producer = turn % 2 == 0 ? second : first;
+                  producer.beginTransaction();
+                  producer.send(new ProducerRecord<>("t", "x")).get();
+                  (turn % 2 == 0 ? first : second).commitTransaction();
+                }
+              });
 
-    next.run("link promote l --timeout 3s", old)
-        .requireRejected(ExitCodes.FAILURE, "timed out", "the source takes writes again");
+      next.run("link promote l --timeout 5s", old)
+          .requireRejected(ExitCodes.FAILURE, "timed out", "the source takes writes again");
 
+      assertThat(writing).isCompletedExceptionally();
+    }
     old.produce("t", "f").requireSuccess();
-    next.run("link alter l --rate unlimited").requireSuccess();
-    Await.until("the records", () -> next.values("t").size() == 6);
   }
 
   @Test

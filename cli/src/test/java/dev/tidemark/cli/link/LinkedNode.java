@@ -3,6 +3,7 @@ package dev.tidemark.cli.link;
 import dev.tidemark.cli.CommandUnderTest;
 import dev.tidemark.server.node.BrokerProcess;
 import dev.tidemark.server.node.FormatOptions;
+import dev.tidemark.testing.Await;
 import dev.tidemark.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,8 +14,12 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 
 /** A standalone node in this JVM that can follow another, and the commands against it. */
 final class LinkedNode {
@@ -25,6 +30,10 @@ final class LinkedNode {
   final Admin admin;
 
   LinkedNode(Path dir) throws Exception {
+    this(dir, Map.of());
+  }
+
+  LinkedNode(Path dir, Map<String, String> more) throws Exception {
     this.dir = Files.createDirectories(dir);
     this.servers = "127.0.0.1:" + FreePorts.take(1).get(0);
     configs.put("listeners", "PLAINTEXT://" + servers);
@@ -37,6 +46,7 @@ final class LinkedNode {
     configs.put("group.share.heartbeat.interval.ms", "200");
     configs.put("transaction.state.log.num.partitions", "1");
     configs.put("group.initial.rebalance.delay.ms", "0");
+    configs.putAll(more);
     start();
     this.admin = Admin.create(Map.of("bootstrap.servers", servers));
   }
@@ -97,6 +107,33 @@ final class LinkedNode {
             group, Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(offset)))
         .all()
         .get();
+  }
+
+  /** A member that has its assignment and commits nothing. */
+  KafkaConsumer<String, String> join(String group, String topic) throws Exception {
+    var member =
+        new KafkaConsumer<>(
+            Map.of("bootstrap.servers", servers, "group.id", group, "enable.auto.commit", "false"),
+            new StringDeserializer(),
+            new StringDeserializer());
+    member.subscribe(List.of(topic));
+    Await.until(
+        "the assignment",
+        () -> {
+          member.poll(Duration.ofMillis(50));
+          return !member.assignment().isEmpty();
+        });
+    return member;
+  }
+
+  KafkaProducer<String, String> transactional(String id) {
+    var producer =
+        new KafkaProducer<>(
+            Map.of("bootstrap.servers", servers, "transactional.id", id),
+            new StringSerializer(),
+            new StringSerializer());
+    producer.initTransactions();
+    return producer;
   }
 
   /** -1 if there is none. */

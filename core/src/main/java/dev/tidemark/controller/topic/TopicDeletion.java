@@ -1,17 +1,21 @@
 package dev.tidemark.controller.topic;
 
 import dev.tidemark.controller.decision.Decision;
+import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.metadata.RejectedException;
+import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.protocol.request.RequestedKeys;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResult;
+import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.common.metadata.RemoveTopicRecord;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
@@ -56,6 +60,7 @@ public final class TopicDeletion {
         }
         records.add(
             new ApiMessageAndVersion(new RemoveTopicRecord().setTopicId(topic.id()), (short) 0));
+        records.addAll(excludeFromLink(image, topic.name()));
         result.setName(topic.name()).setTopicId(topic.id());
       } catch (RejectedException e) {
         result.setErrorCode(e.error().code()).setErrorMessage(e.message());
@@ -65,6 +70,23 @@ public final class TopicDeletion {
       }
     }
     return new Decision<>(records, response);
+  }
+
+  /** Keeps a link from bringing a promoted topic back with the source's old records. */
+  private static List<ApiMessageAndVersion> excludeFromLink(MetadataImage image, String topic) {
+    TopicLink link = LinkConfig.ofTopic(image, topic);
+    if (link.state() != TopicLink.State.WRITABLE
+        || link.origins().isEmpty()
+        || !LinkConfig.all(image).containsKey(link.name())) {
+      return List.of();
+    }
+    ConfigRecord record =
+        new ConfigRecord()
+            .setResourceType(ConfigResource.Type.BROKER.id())
+            .setResourceName("")
+            .setName(LinkConfig.key(link.name(), LinkConfig.DELETED + topic))
+            .setValue(link.origins().get(0).toString());
+    return List.of(new ApiMessageAndVersion(record, (short) 0));
   }
 
   /** The topics that are named more than once, by name or by id: none of them is deleted. */

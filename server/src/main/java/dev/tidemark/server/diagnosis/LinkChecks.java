@@ -35,7 +35,7 @@ final class LinkChecks {
                   Severity.WARNING,
                   "link-sync",
                   "link " + sync.link(),
-                  "Some of the source's topics, configs or group offsets are not being copied.",
+                  "Some of the source's topics, configs or group offsets are not being copied, or it has a hanging transaction.",
                   "See the causes.",
                   describe(sync.link())));
         }

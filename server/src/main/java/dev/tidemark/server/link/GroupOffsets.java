@@ -1,6 +1,7 @@
 package dev.tidemark.server.link;
 
 import static dev.tidemark.server.link.Calls.await;
+import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.link.OffsetSync;
 import dev.tidemark.metadata.LinkConfig;
@@ -15,14 +16,15 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsResult;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
@@ -53,27 +55,15 @@ public record GroupOffsets(Admin admin, String side) {
     return await("list the groups of " + side, admin.listGroups().all()).stream()
         .filter(group -> group.type().equals(Optional.of(GroupType.SHARE)) == areShareGroups)
         .map(GroupListing::groupId)
+        .filter(group -> !group.startsWith(OffsetLedger.PREFIX))
         .filter(LinkConfig.compile(pattern))
         .distinct()
         .sorted()
         .toList();
   }
 
-  /** Those of the groups that have members now. */
-  public List<String> withMembers(Collection<String> groups)
-      throws IOException, InterruptedException {
-    return await("list the groups of " + side, admin.listGroups().all()).stream()
-        .filter(group -> groups.contains(group.groupId()))
-        // Before Kafka 2.6, a listing has no state.
-        .filter(
-            group ->
-                group
-                    .groupState()
-                    .filter(state -> state == GroupState.EMPTY || state == GroupState.DEAD)
-                    .isEmpty())
-        .map(GroupListing::groupId)
-        .sorted()
-        .toList();
+  public GroupMembers members(Set<String> groups) throws IOException, InterruptedException {
+    return GroupMembers.describe(admin, side, groups);
   }
 
   /**
@@ -84,27 +74,67 @@ public record GroupOffsets(Admin admin, String side) {
   public Map<OffsetSync.Key, OffsetAndMetadata> read(
       Collection<String> groups, Set<String> topics, boolean onlyStable)
       throws IOException, InterruptedException {
+    SortedMap<String, IOException> failures = new TreeMap<>();
+    var offsets = read(groups, topics::contains, onlyStable, failures);
+    requireNone(failures);
+    return offsets;
+  }
+
+  /** Adds the groups that cannot be read to {@code failures}, and returns the others' offsets. */
+  Map<OffsetSync.Key, OffsetAndMetadata> read(
+      Collection<String> groups,
+      Predicate<String> topics,
+      boolean onlyStable,
+      Map<String, IOException> failures)
+      throws InterruptedException {
+    var batch = groups.size() > 1 && supportsBatches() ? fetch(groups, onlyStable) : null;
+    var results =
+        GroupCalls.start(
+            groups,
+            group ->
+                (batch == null ? fetch(List.of(group), onlyStable) : batch)
+                    .partitionsToOffsetAndMetadata(group));
     Map<OffsetSync.Key, OffsetAndMetadata> offsets = new LinkedHashMap<>();
-    if (groups.isEmpty()) {
-      return offsets;
-    }
-    Map<String, ListConsumerGroupOffsetsSpec> all = new HashMap<>();
-    groups.forEach(group -> all.put(group, new ListConsumerGroupOffsetsSpec()));
-    var result =
-        admin.listConsumerGroupOffsets(
-            all, new ListConsumerGroupOffsetsOptions().requireStable(onlyStable));
-    for (String group : groups) {
-      await(
-              "read the offsets of %s in %s".formatted(group, side),
-              result.partitionsToOffsetAndMetadata(group))
-          .forEach(
-              (partition, offset) -> {
-                if (offset != null && topics.contains(partition.topic())) {
-                  offsets.put(new OffsetSync.Key(group, partition), offset);
-                }
-              });
+    for (var result : results.entrySet()) {
+      String group = result.getKey();
+      try {
+        await("read the offsets of %s in %s".formatted(group, side), result.getValue())
+            .forEach(
+                (partition, offset) -> {
+                  if (offset != null && topics.test(partition.topic())) {
+                    offsets.put(new OffsetSync.Key(group, partition), offset);
+                  }
+                });
+      } catch (IOException e) {
+        failures.put(group, e);
+      }
     }
     return offsets;
+  }
+
+  private ListConsumerGroupOffsetsResult fetch(Collection<String> groups, boolean onlyStable) {
+    Map<String, ListConsumerGroupOffsetsSpec> all = new HashMap<>();
+    groups.forEach(group -> all.put(group, new ListConsumerGroupOffsetsSpec()));
+    return admin.listConsumerGroupOffsets(
+        all, new ListConsumerGroupOffsetsOptions().requireStable(onlyStable));
+  }
+
+  /** The admin client does not reveal API versions, but this feature is newer than the batches. */
+  private boolean supportsBatches() throws InterruptedException {
+    try {
+      return await("read the features of " + side, admin.describeFeatures().featureMetadata())
+          .finalizedFeatures()
+          .containsKey("metadata.version");
+    } catch (IOException e) {
+      return false; // single calls work everywhere, and report their own failures
+    }
+  }
+
+  /** Throws the first of the failures, if there is one. */
+  public static void requireNone(SortedMap<String, IOException> failures) throws IOException {
+    if (!failures.isEmpty()) {
+      throw failures.values().iterator().next();
+    }
   }
 
   /** A share group's start offsets. */
@@ -142,19 +172,60 @@ public record GroupOffsets(Admin admin, String side) {
   /** Commits offsets, and returns the failures by group. A group with members rejects them. */
   public SortedMap<String, IOException> commit(Map<OffsetSync.Key, OffsetAndMetadata> offsets)
       throws InterruptedException {
+    var byGroup = byGroup(offsets);
+    return failuresOf(
+        "commit",
+        GroupCalls.start(
+            byGroup.keySet(),
+            group -> admin.alterConsumerGroupOffsets(group, byGroup.get(group)).all()));
+  }
+
+  /** Deletes offsets, and returns the failures by group. */
+  SortedMap<String, IOException> delete(Map<OffsetSync.Key, OffsetAndMetadata> offsets)
+      throws InterruptedException {
+    var byGroup = byGroup(offsets);
+    return failuresOf(
+        "delete",
+        GroupCalls.start(
+            byGroup.keySet(),
+            group ->
+                admin
+                    .deleteConsumerGroupOffsets(group, requireNonNull(byGroup.get(group)).keySet())
+                    .all()));
+  }
+
+  /** A modifiable copy of the offsets whose keys match. */
+  public static Map<OffsetSync.Key, OffsetAndMetadata> filter(
+      Map<OffsetSync.Key, OffsetAndMetadata> offsets, Predicate<OffsetSync.Key> wanted) {
+    Map<OffsetSync.Key, OffsetAndMetadata> matching = new LinkedHashMap<>(offsets);
+    matching.keySet().removeIf(wanted.negate());
+    return matching;
+  }
+
+  /** Returns -1 if there is none. */
+  public static long offsetOf(Map<OffsetSync.Key, OffsetAndMetadata> offsets, OffsetSync.Key key) {
+    OffsetAndMetadata offset = offsets.get(key);
+    return offset == null ? -1 : offset.offset();
+  }
+
+  static Map<String, Map<TopicPartition, OffsetAndMetadata>> byGroup(
+      Map<OffsetSync.Key, OffsetAndMetadata> offsets) {
     Map<String, Map<TopicPartition, OffsetAndMetadata>> byGroup = new TreeMap<>();
     offsets.forEach(
         (key, offset) ->
             byGroup
                 .computeIfAbsent(key.group(), any -> new HashMap<>())
                 .put(key.partition(), offset));
-    Map<String, KafkaFuture<Void>> results = new TreeMap<>();
-    byGroup.forEach(
-        (group, own) -> results.put(group, admin.alterConsumerGroupOffsets(group, own).all()));
+    return byGroup;
+  }
+
+  private SortedMap<String, IOException> failuresOf(
+      String verb, Map<String, KafkaFuture<Void>> results) throws InterruptedException {
     SortedMap<String, IOException> failures = new TreeMap<>();
     for (Map.Entry<String, KafkaFuture<Void>> result : results.entrySet()) {
       try {
-        await("commit the offsets of %s in %s".formatted(result.getKey(), side), result.getValue());
+        await(
+            "%s the offsets of %s in %s".formatted(verb, result.getKey(), side), result.getValue());
       } catch (IOException e) {
         failures.put(result.getKey(), e);
       }

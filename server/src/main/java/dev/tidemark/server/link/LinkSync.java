@@ -8,11 +8,13 @@ import dev.tidemark.server.tls.CheckedEngineFactory;
 import dev.tidemark.server.tls.TlsErrors;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
@@ -44,6 +46,12 @@ final class LinkSync {
   private final OffsetSync rules = new OffsetSync();
   private @Nullable Session session;
 
+  // Each stays until the step that found it has succeeded.
+  private List<String> passProblems = List.of();
+  private List<String> topicProblems = List.of();
+  private List<String> waitProblems = List.of();
+  private List<String> commitProblems = List.of();
+
   /** The clients for one version of the link's file. */
   private final class Session {
     final LinkFile file;
@@ -51,16 +59,18 @@ final class LinkSync {
     final Admin local;
     final OffsetCopy offsets;
 
-    /** When the offsets that wait for the mirrors were read; -1 if none wait. */
-    long waitingSinceMs = -1;
-
-    List<String> offsetProblems = List.of();
-
     Session(LinkFile file, Admin source, Admin local, ClusterCalls calls) {
       this.file = file;
       this.source = source;
       this.local = local;
-      this.offsets = new OffsetCopy(rules, source, local, calls);
+      this.offsets =
+          new OffsetCopy(
+              rules,
+              new OffsetSites(
+                  new GroupOffsets(source, TopicSync.SOURCE),
+                  new GroupOffsets(local, TopicSync.LOCAL),
+                  calls,
+                  OffsetLedger.groupOf(name)));
     }
   }
 
@@ -102,6 +112,7 @@ final class LinkSync {
         long nextPassMs = elapsedMs() + current.syncIntervalMs();
         try {
           pass(current, nextPassMs);
+          passProblems = List.of();
         } catch (IOException e) {
           String problem = String.valueOf(e.getMessage());
           if (e.getCause() instanceof AuthenticationException) {
@@ -111,14 +122,15 @@ final class LinkSync {
                     .formatted(node.id(), name);
             closeSession(); // new clients read a renewed certificate
           }
-          report(List.of(problem));
+          passProblems = List.of(problem);
         } catch (InterruptException e) {
           return;
         } catch (RuntimeException e) {
           LOG.debug("[Link {}] A pass failed", name, e);
-          report(List.of("The sync failed: " + TlsErrors.rootMessage(e)));
+          passProblems = List.of("The sync failed: " + TlsErrors.rootMessage(e));
           closeSession();
         }
+        report();
         if (changes.tryAcquire(nextPassMs - elapsedMs(), TimeUnit.MILLISECONDS)) {
           changes.drainPermits();
         }
@@ -140,10 +152,15 @@ final class LinkSync {
       // Offsets must wait for the new mirrors too.
       topics = replan(current, clients, topics);
     }
-    report(topics, clients);
-    if (!current.groups().isEmpty()) {
-      copyOffsets(current, clients, topics.mirrors(), untilMs);
-      report(topics, clients);
+    topicProblems = topics.problems();
+    report();
+    try {
+      copyOffsets(current, clients.offsets, topics.mirrors(), untilMs);
+    } catch (IOException e) {
+      if (e.getCause() instanceof AuthenticationException) {
+        throw e;
+      }
+      commitProblems = List.of(String.valueOf(e.getMessage()));
     }
   }
 
@@ -156,32 +173,35 @@ final class LinkSync {
     return next;
   }
 
-  /** Offsets that wait are kept, since under a steady lag newer ones would never be covered. */
   private void copyOffsets(
-      LinkConfig current, Session clients, List<TopicFacts> mirrors, long untilMs)
+      LinkConfig current, OffsetCopy copy, List<TopicFacts> mirrors, long untilMs)
       throws IOException, InterruptedException {
-    if (clients.waitingSinceMs < 0) {
-      long nowMs = elapsedMs();
-      clients.offsets.read(current, mirrors);
-      clients.waitingSinceMs = nowMs;
-    }
-    var due = clients.offsets.due(mirrors);
+    OffsetCopy.Due due = copy.poll(current, mirrors);
+    // After a slow read, the offsets must not age for another comparison of the topics.
+    long deadlineMs = Math.max(untilMs, elapsedMs() + current.syncIntervalMs() / 2);
     while (due == null
-        && elapsedMs() + OFFSET_POLL_MS < untilMs
+        && elapsedMs() + OFFSET_POLL_MS < deadlineMs
         && changes.availablePermits() == 0) {
       Thread.sleep(OFFSET_POLL_MS);
-      due = clients.offsets.due(mirrors);
+      due = copy.poll(current, mirrors);
     }
-    if (due != null) {
-      clients.offsetProblems =
-          clients.offsets.commit(due).values().stream()
-              .filter(failure -> !GroupOffsets.isActive(failure))
-              .map(failure -> String.valueOf(failure.getMessage()))
-              .toList();
-      if (clients.offsetProblems.isEmpty() && clients.offsets.hasOffsets()) {
-        offsetsReadAtMs = clients.waitingSinceMs;
-      }
-      clients.waitingSinceMs = -1;
+    waitProblems =
+        Stream.concat(copy.delays().stream(), copy.hangingTransactions().stream()).toList();
+    if (due == null) {
+      return;
+    }
+    OffsetChanges offsets = due.changes();
+    List<IOException> failures = new ArrayList<>();
+    if (offsets != null) {
+      offsets.apply();
+      offsets.ledger().retain(mirrors.stream().map(TopicFacts::name).collect(Collectors.toSet()));
+      failures.addAll(offsets.failures().values());
+      failures.addAll(offsets.ledger().failures());
+      failures.removeIf(GroupOffsets::isActive); // its members have just joined
+    }
+    commitProblems = failures.stream().map(one -> String.valueOf(one.getMessage())).toList();
+    if (failures.isEmpty() && copy.delays().isEmpty()) {
+      offsetsReadAtMs = rules.offsets().isEmpty() ? -1 : due.readAtMs() - startedAtMs;
     }
   }
 
@@ -219,12 +239,12 @@ final class LinkSync {
     }
   }
 
-  private void report(TopicSync topics, Session clients) {
-    report(Stream.concat(topics.problems().stream(), clients.offsetProblems.stream()).toList());
-  }
-
-  private void report(List<String> found) {
-    List<String> kept = found.stream().limit(MAX_PROBLEMS).toList();
+  private void report() {
+    List<String> kept =
+        Stream.of(passProblems, topicProblems, waitProblems, commitProblems)
+            .flatMap(List::stream)
+            .limit(MAX_PROBLEMS)
+            .toList();
     kept.stream()
         .filter(one -> !problems.contains(one))
         .forEach(one -> LOG.warn("[Link {}] {}", name, one));

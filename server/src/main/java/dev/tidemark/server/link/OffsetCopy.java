@@ -1,102 +1,152 @@
 package dev.tidemark.server.link;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.tidemark.link.MirrorPosition;
 import dev.tidemark.link.MirrorStatus;
 import dev.tidemark.link.OffsetSync;
 import dev.tidemark.metadata.LinkConfig;
-import dev.tidemark.server.survey.ClusterCalls;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/** Copies a link's group offsets in passes, under the rules of {@link OffsetSync}. */
+/**
+ * Copies a link's group offsets in passes, under the rules of {@link OffsetSync}.
+ *
+ * <p>No API says to which topics a group's application writes, so a pass waits for every mirror
+ * that copies, however slowly. One that is stuck delays only the groups that are known to depend on
+ * it. That applies only to offsets that were read after it got stuck: the last ones from a lost
+ * source must not overtake its records.
+ */
 public final class OffsetCopy {
   private final OffsetSync rules;
-  private final GroupOffsets source;
-  private final GroupOffsets local;
-  private final ClusterCalls calls;
-  private List<TopicFacts> mirrors = List.of();
-  private Set<String> groups = Set.of();
+  private final OffsetSites sites;
+  private final MirrorStalls stalls = new MirrorStalls();
+  private @Nullable Pass pass;
   private @Nullable TopicPartition awaited;
+  private List<String> delays = List.of();
 
-  public OffsetCopy(OffsetSync rules, Admin source, Admin local, ClusterCalls calls) {
+  private record Pass(
+      String pattern,
+      long startMs,
+      Set<Uuid> topicIds,
+      Set<TopicPartition> stuck,
+      Set<String> delayed) {}
+
+  /**
+   * The result of a pass.
+   *
+   * @param changes null if neither cluster has a group to compare
+   * @param readAtMs {@link LeaderReports#nowMs} before the source's offsets were read
+   */
+  public record Due(@Nullable OffsetChanges changes, long readAtMs) {}
+
+  public OffsetCopy(OffsetSync rules, OffsetSites sites) {
     this.rules = rules;
-    this.source = new GroupOffsets(source, TopicSync.SOURCE);
-    this.local = new GroupOffsets(local, TopicSync.LOCAL);
-    this.calls = calls;
-  }
-
-  /** Starts a pass by reading the source's offsets. */
-  public void read(LinkConfig link, List<TopicFacts> running)
-      throws IOException, InterruptedException {
-    var offsets = source.read(source.groups(link.groups()), namesOf(running), false);
-    rules.onRead(offsets, LeaderReports.nowMs());
-    mirrors = running;
-    groups = GroupOffsets.groupsOf(offsets);
-  }
-
-  private static Set<String> namesOf(List<TopicFacts> topics) {
-    return topics.stream().map(TopicFacts::name).collect(Collectors.toSet());
+    this.sites = sites;
   }
 
   /**
-   * The offsets to commit; null while a mirror lacks records that they depend on.
+   * Starts or continues a pass. Returns null while a mirror lacks records that its offsets depend
+   * on. Those offsets are kept, since under a steady lag newer ones would never be covered.
    *
-   * @param running the link's mirrors now, which may be fewer than at {@link #read}
+   * @param mirrors the link's mirrors now
    */
-  public @Nullable Map<OffsetSync.Key, OffsetAndMetadata> due(List<TopicFacts> running)
+  public @Nullable Due poll(LinkConfig link, List<TopicFacts> mirrors)
       throws IOException, InterruptedException {
-    if (groups.isEmpty()) {
-      return Map.of();
+    if (pass == null
+        || !pass.pattern.equals(link.groups())
+        || !pass.stuck.containsAll(stalls.stuck())) {
+      pass = read(link, mirrors);
     }
+    Pass current = pass;
     // A mirror that was deleted and created again has other records than the offsets refer to.
-    Set<Uuid> ids = mirrors.stream().map(TopicFacts::id).collect(Collectors.toSet());
-    List<TopicFacts> same = running.stream().filter(one -> ids.contains(one.id())).toList();
-    List<TopicPartition> partitions = TopicFacts.partitionsOf(same);
-    LeaderReports reports = LeaderReports.fetch(calls, partitions);
-    Map<TopicPartition, MirrorPosition> progress = new LinkedHashMap<>();
+    List<TopicPartition> partitions =
+        TopicFacts.partitionsOf(
+            mirrors.stream().filter(one -> current.topicIds.contains(one.id())).toList());
+    LeaderReports reports = LeaderReports.fetch(sites.calls(), partitions);
+    Map<TopicPartition, MirrorPosition> positions = observe(partitions, reports);
+    positions.keySet().removeAll(current.stuck);
+    positions.replaceAll(
+        (partition, position) -> rules.withoutLongTransactions(position, reports.askedAtMs()));
+    awaited = rules.offsets().isEmpty() ? null : rules.awaited(positions, reports.askedAtMs());
+    if (awaited != null) {
+      return null;
+    }
+    pass = null;
+    // Reading the ledger would create the offsets topic, perhaps before all brokers have started.
+    boolean hasGroups =
+        !rules.offsets().isEmpty() || !sites.local().groups(link.groups()).isEmpty();
+    return new Due(
+        hasGroups
+            ? new OffsetChanges(link, sites, rules, positions.keySet(), current.delayed)
+            : null,
+        current.startMs);
+  }
+
+  private Pass read(LinkConfig link, List<TopicFacts> mirrors)
+      throws IOException, InterruptedException {
+    long startMs = LeaderReports.nowMs();
+    Set<String> topics = mirrors.stream().map(TopicFacts::name).collect(Collectors.toSet());
+    List<String> groups = mirrors.isEmpty() ? List.of() : sites.source().groups(link.groups());
+    SortedMap<String, IOException> failures = new TreeMap<>();
+    var offsets = sites.source().read(groups, topics::contains, false, failures);
+    rules.onRead(offsets, LeaderReports.nowMs());
+    Set<String> delayed = stalls.dependentGroups(offsets);
+    List<String> causes = new ArrayList<>();
+    if (!delayed.isEmpty()) {
+      causes.add(
+          "The offsets of the group %s (%d in all) wait for %s, which is not copying. Solve that mirror's problem, or delete it."
+              .formatted(delayed.iterator().next(), delayed.size(), stalls.stuck().get(0)));
+    }
+    failures.values().forEach(failure -> causes.add(String.valueOf(failure.getMessage())));
+    delays = causes;
+    delayed.addAll(failures.keySet());
+    return new Pass(
+        link.groups(),
+        startMs,
+        mirrors.stream().map(TopicFacts::id).collect(Collectors.toSet()),
+        Set.copyOf(stalls.stuck()),
+        delayed);
+  }
+
+  /** Returns the positions of the mirrors that have not stopped for good. */
+  private Map<TopicPartition, MirrorPosition> observe(
+      List<TopicPartition> partitions, LeaderReports reports) {
+    Map<TopicPartition, MirrorPosition> positions = new LinkedHashMap<>();
+    Set<TopicPartition> failing = new HashSet<>();
     for (TopicPartition partition : partitions) {
       MirrorStatus mirror = reports.mirror(partition);
       if (mirror == null || !mirror.hasStopped()) {
-        progress.put(partition, reports.position(partition));
+        positions.put(partition, reports.position(partition));
+      }
+      if (mirror == null || mirror.problem() != null) {
+        failing.add(partition);
       }
     }
-    awaited = rules.awaited(progress, reports.askedAtMs());
-    return awaited != null
-        ? null
-        : rules.due(progress.keySet(), local.read(groups, namesOf(same), false));
+    stalls.observe(positions, failing, reports.askedAtMs());
+    return positions;
   }
 
-  /** Whether the last {@link #read} has found any offset. */
-  boolean hasOffsets() {
-    return !groups.isEmpty();
-  }
-
-  /** A partition for which the last call of {@link #due} had to wait. */
+  /** A partition for which the last call of {@link #poll} had to wait. */
   public @Nullable TopicPartition awaited() {
     return awaited;
   }
 
-  /** Ends the pass, and returns the failures by group. */
-  public SortedMap<String, IOException> commit(Map<OffsetSync.Key, OffsetAndMetadata> due)
-      throws InterruptedException {
-    SortedMap<String, IOException> failures = local.commit(due);
-    // A group with members here has moved, and must not be rewound once it is empty.
-    rules.onCommitted(
-        failures.keySet().stream()
-            .filter(group -> !GroupOffsets.isActive(requireNonNull(failures.get(group))))
-            .collect(Collectors.toSet()));
-    return failures;
+  /** Why the latest pass leaves groups out, each with its remedy. */
+  public List<String> delays() {
+    return delays;
+  }
+
+  List<String> hangingTransactions() {
+    return stalls.hanging();
   }
 }

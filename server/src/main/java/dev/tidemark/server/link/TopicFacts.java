@@ -14,9 +14,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -29,8 +31,15 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  *
  * @param id zero if the cluster has no topic ids
  * @param configs the effective configs
+ * @param explicitKeys the configs that are set on the topic itself
  */
-public record TopicFacts(String name, Uuid id, int partitions, Map<String, String> configs) {
+public record TopicFacts(
+    String name,
+    Uuid id,
+    int partitions,
+    int replicationFactor,
+    Map<String, String> configs,
+    Set<String> explicitKeys) {
 
   /** The names of a cluster's topics that the caller may see. {@code side} names it in errors. */
   public static Set<String> names(Admin admin, String side)
@@ -59,7 +68,15 @@ public record TopicFacts(String name, Uuid id, int partitions, Map<String, Strin
             .filter(one -> one.value() != null)
             .forEach(one -> values.put(one.name(), one.value()));
         Uuid id = Objects.requireNonNullElse(topic.topicId(), Uuid.ZERO_UUID);
-        topics.put(name, new TopicFacts(name, id, topic.partitions().size(), values));
+        Set<String> explicit =
+            config.entries().stream()
+                .filter(one -> one.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
+                .map(ConfigEntry::name)
+                .collect(Collectors.toSet());
+        int replicas =
+            topic.partitions().stream().mapToInt(one -> one.replicas().size()).min().orElse(0);
+        topics.put(
+            name, new TopicFacts(name, id, topic.partitions().size(), replicas, values, explicit));
       } catch (IOException e) {
         if (e.getCause() instanceof AuthorizationException) {
           denied.accept(e.getMessage());

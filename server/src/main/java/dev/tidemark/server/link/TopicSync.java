@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
@@ -20,7 +21,6 @@ import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.jspecify.annotations.Nullable;
 
@@ -32,21 +32,6 @@ public final class TopicSync {
   public static final String SOURCE = "the source";
   public static final String LOCAL = "this cluster";
 
-  /** Copied as they are in effect, since another broker default could delete records. */
-  private static final Set<String> COPIED =
-      Set.of(
-          TopicConfig.CLEANUP_POLICY_CONFIG,
-          TopicConfig.RETENTION_MS_CONFIG,
-          TopicConfig.RETENTION_BYTES_CONFIG,
-          TopicConfig.DELETE_RETENTION_MS_CONFIG,
-          TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG,
-          TopicConfig.MAX_COMPACTION_LAG_MS_CONFIG,
-          TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
-          TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG,
-          TopicConfig.MESSAGE_TIMESTAMP_BEFORE_MAX_MS_CONFIG,
-          TopicConfig.MESSAGE_TIMESTAMP_AFTER_MAX_MS_CONFIG,
-          TopicConfig.COMPRESSION_TYPE_CONFIG);
-
   private final LinkConfig link;
   private final Admin local;
   private final List<String> problems = new ArrayList<>();
@@ -54,6 +39,10 @@ public final class TopicSync {
   private final Map<String, NewPartitions> growths = new TreeMap<>();
   private final Map<ConfigResource, Collection<AlterConfigOp>> alterations = new LinkedHashMap<>();
   private final List<TopicFacts> mirrors = new ArrayList<>();
+  private final List<TopicFacts> mirrored = new ArrayList<>();
+  private final SortedMap<String, String> skipped = new TreeMap<>();
+  private final SortedMap<String, List<String>> configsLeftBehind = new TreeMap<>();
+  private @Nullable DeletedTopics deleted;
 
   private TopicSync(LinkConfig link, Admin local) {
     this.link = link;
@@ -68,14 +57,23 @@ public final class TopicSync {
     // In this order, a topic that is promoted meanwhile is not taken for a missing one.
     Set<String> existing = TopicFacts.names(local, LOCAL);
     Set<String> originals = TopicFacts.names(source, SOURCE);
-    Predicate<String> wanted = LinkConfig.compile(link.topics());
+    Predicate<String> wanted = TopicPattern.compile(link.topics());
     existing.retainAll(originals);
     Map<String, TopicFacts> own = TopicFacts.describe(local, LOCAL, existing, sync.problems::add);
+    for (String name : originals) {
+      if (!existing.contains(name) && !wanted.test(name)) {
+        sync.skipped.put(
+            name,
+            name.startsWith(TopicPattern.RESERVED)
+                ? "a name that starts with __ needs an alternative of --topics that starts with __"
+                : "not matched by --topics");
+      }
+    }
     originals.removeIf(
         name ->
             own.containsKey(name)
                 ? !own.get(name).isMirrorOf(link.name()) && !wanted.test(name)
-                : existing.contains(name) || name.startsWith("__") || !wanted.test(name));
+                : existing.contains(name) || !wanted.test(name));
     for (TopicFacts original :
         TopicFacts.describe(source, SOURCE, originals, sync.problems::add).values()) {
       sync.compare(original, own.get(original.name()));
@@ -94,10 +92,14 @@ public final class TopicSync {
     }
   }
 
-  private void compare(TopicFacts original, @Nullable TopicFacts own) {
+  private void compare(TopicFacts original, @Nullable TopicFacts own)
+      throws IOException, InterruptedException {
     if (own == null) {
-      if (!original.link().isMirror()) {
-        Map<String, String> configs = copiedConfigs(original);
+      if (original.link().isMirror()) {
+        skipped.put(original.name(), "a mirror is not mirrored again");
+      } else if (!skipIfDeleted(original)) {
+        addOriginal(original, null);
+        Map<String, String> configs = MirrorConfigs.copied(original, null);
         configs.putAll(original.mirrorConfigs(link.name()));
         creations.add(
             new NewTopic(original.name(), Optional.of(original.partitions()), Optional.empty())
@@ -107,24 +109,48 @@ public final class TopicSync {
       if (own.follows(original)) { // otherwise the mirror itself reports that its source is gone
         update(original, own);
       }
-    } else if (!own.follows(original) && !original.follows(own)) {
+    } else if (!own.follows(original) && !original.follows(own) && !skipIfDeleted(original)) {
       problems.add(
           "%s is not mirrored, since a topic of that name exists here. Delete that topic, or exclude the name from the link's topics."
               .formatted(own.name()));
     }
   }
 
+  private boolean skipIfDeleted(TopicFacts original) throws IOException, InterruptedException {
+    // Read after the topics, so that it includes the deletion of one that was missing.
+    if (deleted == null) {
+      deleted = new DeletedTopics(local, link.clusterId());
+    }
+    String key = deleted.keyOf(original);
+    if (key != null) {
+      skipped.put(
+          original.name(),
+          "deleted here after its promotion; to mirror it again, remove the cluster config " + key);
+    }
+    return key != null;
+  }
+
+  private void addOriginal(TopicFacts original, @Nullable TopicFacts own) {
+    mirrored.add(original);
+    for (String config : MirrorConfigs.leftBehind(original, own)) {
+      configsLeftBehind.computeIfAbsent(config, any -> new ArrayList<>()).add(original.name());
+    }
+  }
+
   private void update(TopicFacts original, TopicFacts own) {
+    addOriginal(original, own);
     mirrors.add(
         new TopicFacts(
             own.name(),
             own.id(),
             Math.max(own.partitions(), original.partitions()),
-            own.configs()));
+            own.replicationFactor(),
+            own.configs(),
+            own.explicitKeys()));
     if (own.partitions() < original.partitions()) {
       growths.put(own.name(), NewPartitions.increaseTo(original.partitions()));
     }
-    Map<String, String> changed = copiedConfigs(original);
+    Map<String, String> changed = MirrorConfigs.copied(original, own);
     changed.entrySet().removeAll(own.configs().entrySet());
     if (!changed.isEmpty()) {
       alterations.put(TopicFacts.resource(own.name()), setting(changed));
@@ -141,10 +167,19 @@ public final class TopicSync {
         .toList();
   }
 
-  private static Map<String, String> copiedConfigs(TopicFacts original) {
-    Map<String, String> configs = new TreeMap<>(original.configs());
-    configs.keySet().retainAll(COPIED);
-    return configs;
+  /** The source's topics that have or get a mirror. */
+  public List<TopicFacts> originals() {
+    return mirrored;
+  }
+
+  /** The source's topics that are left out on purpose, with the reasons. */
+  public SortedMap<String, String> skipped() {
+    return skipped;
+  }
+
+  /** The explicit configs that do not follow, as key=value, with their topics. */
+  public SortedMap<String, List<String>> configsLeftBehind() {
+    return configsLeftBehind;
   }
 
   /** The topics that {@link #apply} creates. */

@@ -1,0 +1,42 @@
+package dev.tidemark.cli.link;
+
+import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.metadata.LinkConfig;
+import dev.tidemark.server.diagnosis.Phrases;
+import dev.tidemark.server.link.LeaderReports;
+import dev.tidemark.server.link.TopicFacts;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.TopicPartition;
+
+/** The preconditions of a planned promotion that waiting does not change. */
+final class PromotionChecks {
+  private PromotionChecks() {}
+
+  /** Returns the source's topics. Fails if a mirror has stopped for good. */
+  static List<TopicFacts> originals(Site local, Site other, List<TopicFacts> mirrors)
+      throws CommandException, IOException, InterruptedException {
+    List<TopicFacts> originals = SourceFence.originals(other, mirrors);
+    LeaderReports reports = local.reports(mirrors);
+    for (TopicPartition partition : TopicFacts.partitionsOf(mirrors)) {
+      CatchUpWait.requireRunning(partition, reports.mirror(partition));
+    }
+    if (originals.size() < mirrors.size()) {
+      List<String> gone = new ArrayList<>(Site.namesOf(mirrors));
+      gone.removeAll(Site.namesOf(originals));
+      throw CommandException.failed(
+          "the source no longer has the original of %s, which can only be promoted with --force"
+              .formatted(Phrases.firstAndCount(gone)));
+    }
+    return originals;
+  }
+
+  static void requireUnpaused(LinkConfig link) throws CommandException {
+    if (link.bytesPerSecond() == 0) {
+      throw CommandException.failed(
+          "the link is paused; resume it with 'tidemark link alter %s --rate unlimited'"
+              .formatted(link.name()));
+    }
+  }
+}

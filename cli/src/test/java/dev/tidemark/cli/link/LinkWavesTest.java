@@ -1,0 +1,277 @@
+package dev.tidemark.cli.link;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.tidemark.cli.common.ExitCodes;
+import dev.tidemark.link.OffsetSync;
+import dev.tidemark.server.link.GroupOffsets;
+import dev.tidemark.server.link.OffsetLedger;
+import dev.tidemark.testing.Await;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.internals.KafkaFutureImpl;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Moves in several steps, and the checks around them. The tests share two nodes. */
+@Tag("slow")
+class LinkWavesTest {
+  @TempDir static Path dir;
+  private static LinkedNode old;
+  private static LinkedNode next;
+
+  @BeforeAll
+  static void start() throws Exception {
+    var acls =
+        Map.of(
+            "authorizer.class.name",
+            "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+            "super.users",
+            "User:ANONYMOUS");
+    old = new LinkedNode(dir.resolve("old"), acls);
+    next = new LinkedNode(dir.resolve("next"), acls);
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    next.close();
+    old.close();
+  }
+
+  /**
+   * Mirrors new topics of three records. The link and its group share a name, which starts the
+   * topics'.
+   */
+  private static void mirror(String link, String... topics) throws Exception {
+    for (String topic : topics) {
+      old.create(topic, Map.of());
+      old.produce(topic, "a", "b", "c").requireSuccess();
+      old.commit(link, topic, 2);
+    }
+    Files.writeString(
+        dir.resolve("next/" + link + ".properties"), "bootstrap.servers=" + old.servers);
+    next.run(
+            "link create %s --topics %s.* --groups %s --sync-interval 200ms"
+                .formatted(link, link, link),
+            old)
+        .requireSuccess();
+    for (String topic : topics) {
+      Await.until("the offset", () -> next.committed(link, topic) == 2);
+    }
+  }
+
+  @Test
+  void aGroupMovesTopicByTopicWhileItsOtherMembersRun() throws Exception {
+    mirror("a", "a1", "a2");
+    try (var member = old.join("a", "a2")) {
+      next.run("link promote a a2", old).requireRejected(ExitCodes.FAILURE, "still has members");
+      next.run("link promote a a1", old).requireSuccess();
+      member.unsubscribe();
+    }
+    try (var member = next.join("a", "a1")) {
+      member.commitSync(Map.of(new TopicPartition("a1", 0), new OffsetAndMetadata(1)));
+      old.commit("a", "a2", 3);
+
+      assertThat(next.run("link promote a", old).requireSuccess().out())
+          .contains("Nothing was lost");
+      assertThat(next.committed("a", "a2")).isEqualTo(3);
+    }
+
+    next.admin.deleteConsumerGroupOffsets("a", Set.of(new TopicPartition("a2", 0))).all().get();
+    next.run("link promote a", old).requireRejected(ExitCodes.FAILURE, "sync-offsets a a2");
+    next.run("link sync-offsets a", old).requireSuccess();
+    assertThat(next.committed("a", "a2")).isEqualTo(3);
+    assertThat(next.committed("a", "a1")).isEqualTo(1);
+  }
+
+  @Test
+  void aCopiedOffsetFollowsTheSourceDownAcrossARestartAndIsDeletedWithIt() throws Exception {
+    mirror("b", "b1");
+    Await.until("the ledger", () -> next.committed(OffsetLedger.groupOf("b"), "b1") == 2);
+    next.kill();
+    old.commit("b", "b1", 1);
+    next.start();
+    Await.until("the lower offset", () -> next.committed("b", "b1") == 1);
+
+    old.admin.deleteConsumerGroups(List.of("b")).all().get();
+    Await.until("the deletion", () -> next.committed("b", "b1") == -1);
+
+    next.commit("b", "b1", 3);
+    old.commit("b", "b1", 1);
+    next.run("link sync-offsets b", old).requireSuccess();
+    assertThat(next.committed("b", "b1")).isEqualTo(3);
+  }
+
+  @Test
+  void anOpenTransactionDelaysNoOffsetsAndStopsAPromotionBeforeItsFence() throws Exception {
+    mirror("c", "c1", "c2");
+    try (var producer = old.transactional("c")) {
+      producer.beginTransaction();
+      producer.send(new ProducerRecord<>("c2", "open")).get();
+      old.commit("c", "c1", 3);
+      Await.until("the offset", () -> next.committed("c", "c1") == 3);
+
+      next.run("link check c --timeout 100ms", old)
+          .requireRejected(ExitCodes.FAILURE, "c2-0 has an open transaction");
+      next.run("link promote c c2 --timeout 100ms", old)
+          .requireRejected(ExitCodes.FAILURE, "open transaction", "fenced and promoted nothing");
+      producer.commitTransaction();
+    }
+
+    Files.delete(dir.resolve("next/c.properties"));
+    Await.until("the problem", () -> next.run("link describe c").out().contains("unconfigured"));
+    next.run("link promote c --dry-run --timeout 100ms", old)
+        .requireRejected(ExitCodes.FAILURE, "is not copying");
+    assertThat(next.run("link promote c --force").out()).contains("The group offsets are as of");
+  }
+
+  @Test
+  void aPromotedTopicGetsNoFenceFromAnotherLinkAndStaysDeleted() throws Exception {
+    mirror("d", "d1");
+    next.run("link promote d --force").requireSuccess();
+    old.admin.createAcls(List.of(SourceFence.aclOf("d1"))).all().get();
+    next.run("link create other --topics none", old).requireSuccess();
+    Await.until(
+        "the note",
+        () -> next.run("link sync-acls other", old).out().contains("since it is the fence"));
+
+    next.admin.deleteTopics(List.of("d1")).all().get();
+    old.create("d2", Map.of());
+    Await.until("a later pass", () -> next.admin.listTopics().names().get().contains("d2"));
+    assertThat(next.admin.listTopics().names().get()).doesNotContain("d1");
+
+    next.run("config unset --cluster tidemark.link.d.deleted.d1").requireSuccess();
+    Await.until("the mirror", () -> next.admin.listTopics().names().get().contains("d1"));
+  }
+
+  @Test
+  void aFailoverLeavesAnUnpromotedTopicWritableAndVerifiesTheReversalOfAnEmptyOne()
+      throws Exception {
+    mirror("e", "e1", "e2");
+    next.run("link promote e e1 --force").requireSuccess();
+    for (LinkedNode site : List.of(old, next)) {
+      site.admin
+          .deleteRecords(Map.of(new TopicPartition("e1", 0), RecordsToDelete.beforeOffset(3)))
+          .all()
+          .get();
+    }
+    next.run("link fence e", old).requireSuccess();
+    old.produce("e2", "d").requireSuccess();
+    next.commit("e", "e1", 3);
+    old.run("link create l --topics e.* --groups e", next).requireSuccess();
+
+    old.run("link reverse l e1 --timeout 2s", next)
+        .requireRejected(ExitCodes.FAILURE, "mirrors now, but differ");
+
+    old.writeLinkFile("bootstrap.servers=" + next.servers);
+    old.run("link reverse l e1", next).requireSuccess();
+    assertThat(old.committed("e", "e1")).isEqualTo(3);
+  }
+
+  @Test
+  void aCheckListsWhatStaysBehindBeforeTheLinkExists() throws Exception {
+    old.create("f1", Map.of("unclean.leader.election.enable", "true"));
+    old.create("__f1", Map.of());
+    old.produce("f1", "a").requireSuccess();
+    old.commit("f", "f1", 1);
+
+    assertThat(next.run("link check f --topics .*f1", old).requireSuccess().out())
+        .contains(
+            "Topics that move: f1.",
+            "takes about 1 s",
+            "(topics): __f1",
+            "(configs): f1: unclean",
+            "(groups): f:")
+        .doesNotContain("Not checked");
+    assertThat(
+            next.run("link check f --topics f1|__f1 --format json", old)
+                .requireSuccess()
+                .json()
+                .get("topics"))
+        .hasSize(2);
+  }
+
+  @Test
+  void aSecondCopyBackLeavesTheGroupsOfAPartitionWithoutNewRecordsAlone() throws Exception {
+    old.create("g1", Map.of());
+    next.create("g1", Map.of());
+    copyBack(false);
+    assertThat(old.committed("g", "g1")).isEqualTo(2);
+
+    for (long offset : new long[] {20, 1}) {
+      old.commit("g", "g1", offset);
+      copyBack(true);
+      assertThat(old.committed("g", "g1")).isEqualTo(offset);
+    }
+  }
+
+  private static void copyBack(boolean wasFenced) throws Exception {
+    TopicPartition partition = new TopicPartition("g1", 0);
+    Properties local = new Properties();
+    local.put("bootstrap.servers", next.servers);
+    Properties remote = new Properties();
+    remote.put("bootstrap.servers", old.servers);
+    try (var copier = new BackCopier("g", local, new Site("the source", old.admin, null), remote)) {
+      copier.copy(
+          Map.of(partition, new BackCopier.Range(3, 3, 3, "first", wasFenced)),
+          Map.of(new OffsetSync.Key("g", partition), new OffsetAndMetadata(2)),
+          Duration.ofSeconds(30));
+    }
+  }
+
+  @Test
+  void anOldSourceGetsOneCallPerGroupAndNeedsNoStatesInItsListing() throws Exception {
+    old.create("h1", Map.of());
+    old.commit("h", "h1", 0);
+    old.commit("i", "h1", 0);
+    GroupOffsets offsets = new GroupOffsets(likeKafka23(old.admin, "h"), "the source");
+
+    assertThat(offsets.read(List.of("h", "i"), Set.of("h1"), false)).hasSize(2);
+    assertThat(offsets.members(Set.of("h")).hasMembers("h")).isFalse();
+  }
+
+  private static Admin likeKafka23(Admin admin, String group) {
+    var listing = new GroupListing(group, Optional.empty(), "", Optional.empty());
+    var unsupported = new KafkaFutureImpl<>();
+    unsupported.completeExceptionally(new UnsupportedVersionException("no features"));
+    Map<String, KafkaFuture<?>> results =
+        Map.of(
+            "listGroups",
+            KafkaFuture.completedFuture(List.of(listing)),
+            "describeFeatures",
+            unsupported);
+    return (Admin)
+        Proxy.newProxyInstance(
+            Admin.class.getClassLoader(),
+            new Class<?>[] {Admin.class},
+            (proxy, method, args) -> {
+              if (results.containsKey(method.getName())) {
+                var constructor = method.getReturnType().getDeclaredConstructor(KafkaFuture.class);
+                constructor.setAccessible(true);
+                return constructor.newInstance(results.get(method.getName()));
+              }
+              if (method.getName().equals("listConsumerGroupOffsets")) {
+                assertThat((Map<?, ?>) args[0]).hasSize(1);
+              }
+              return method.invoke(admin, args);
+            });
+  }
+}

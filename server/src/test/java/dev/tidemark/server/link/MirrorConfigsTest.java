@@ -1,0 +1,41 @@
+package dev.tidemark.server.link;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Test;
+
+class MirrorConfigsTest {
+  private static TopicFacts topic(int replicas, Map<String, String> configs) {
+    return new TopicFacts("t", Uuid.ZERO_UUID, 1, replicas, configs, configs.keySet());
+  }
+
+  @Test
+  void theOldTimestampLimitAppliesUnlessANewOneIsSet() {
+    var original =
+        topic(
+            1,
+            Map.of(
+                "message.timestamp.difference.max.ms",
+                "7",
+                "message.timestamp.before.max.ms",
+                "5"));
+
+    assertThat(MirrorConfigs.copied(original, null))
+        .isEqualTo(
+            Map.of("message.timestamp.before.max.ms", "5", "message.timestamp.after.max.ms", "7"));
+  }
+
+  @Test
+  void anExplicitConfigFollowsOrIsListed() {
+    var original =
+        topic(
+            3, Map.of("segment.ms", "600000", "segment.bytes", "100", "min.insync.replicas", "3"));
+
+    assertThat(MirrorConfigs.copied(original, topic(3, Map.of())))
+        .containsOnlyKeys("segment.ms", "min.insync.replicas");
+    assertThat(MirrorConfigs.leftBehind(original, topic(1, Map.of("segment.ms", "5"))))
+        .containsExactly("min.insync.replicas=3", "segment.bytes=100", "segment.ms=600000");
+  }
+}

@@ -1,0 +1,56 @@
+package dev.tidemark.server.link;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.tidemark.link.MirrorPosition;
+import dev.tidemark.link.OffsetSync;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+
+class MirrorStallsTest {
+  private static final TopicPartition CHANGELOG = new TopicPartition("app-counts-changelog", 0);
+  private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+  private static final OffsetAndMetadata ONE = new OffsetAndMetadata(1);
+  private static final Map<OffsetSync.Key, OffsetAndMetadata> OFFSETS =
+      Map.of(
+          new OffsetSync.Key("reader", CHANGELOG),
+          ONE,
+          new OffsetSync.Key("app", ORDERS),
+          ONE,
+          new OffsetSync.Key("billing", ORDERS),
+          ONE);
+
+  private final MirrorStalls stalls = new MirrorStalls();
+
+  @Test
+  void aMirrorThatKeepsFailingDelaysOnlyItsReadersAndItsOwner() {
+    var positions =
+        Map.of(CHANGELOG, MirrorPosition.UNKNOWN, ORDERS, new MirrorPosition(-1, 3, 3, 3));
+    stalls.observe(positions, Set.of(CHANGELOG), 0);
+    assertThat(stalls.stuck()).isEmpty();
+
+    stalls.observe(positions, Set.of(CHANGELOG), MirrorStalls.STUCK_MS);
+    assertThat(stalls.stuck()).containsExactly(CHANGELOG);
+    assertThat(stalls.dependentGroups(OFFSETS)).containsExactly("app", "reader");
+
+    stalls.observe(positions, Set.of(), MirrorStalls.STUCK_MS + 1);
+    assertThat(stalls.dependentGroups(OFFSETS)).isEmpty();
+  }
+
+  @Test
+  void aTransactionHangsOnceItHasOutlastedEveryTimeout() {
+    stalls.observe(Map.of(ORDERS, new MirrorPosition(0, 3, 5, 5)), Set.of(), 0);
+    assertThat(stalls.hanging()).isEmpty();
+
+    stalls.observe(
+        Map.of(ORDERS, new MirrorPosition(0, 3, 9, 9)), Set.of(), MirrorStalls.HANGING_MS);
+    assertThat(stalls.hanging()).singleElement().asString().contains("orders-0", "offset 3");
+
+    stalls.observe(
+        Map.of(ORDERS, new MirrorPosition(0, 8, 9, 9)), Set.of(), MirrorStalls.HANGING_MS + 1);
+    assertThat(stalls.hanging()).isEmpty();
+  }
+}
