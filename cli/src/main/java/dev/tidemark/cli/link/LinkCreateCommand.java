@@ -1,6 +1,5 @@
 package dev.tidemark.cli.link;
 
-
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.TextTable;
 import dev.tidemark.config.SupportedConfigs;
@@ -78,7 +77,7 @@ final class LinkCreateCommand extends ChangeCommand {
     plan.problems().forEach(changes::note);
     if (!plan.skipped().isEmpty() || !plan.configsLeftBehind().isEmpty()) {
       changes.note(
-          "Some topics or configs stay behind; see 'tidemark link check %s'.".formatted(name));
+          "Some topics or configs may stay behind; see 'tidemark link check %s'.".formatted(name));
     }
   }
 

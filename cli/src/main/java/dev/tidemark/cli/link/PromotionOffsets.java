@@ -36,6 +36,8 @@ final class PromotionOffsets {
   /** The source's offsets that were in place here before the switch. */
   private Map<OffsetSync.Key, OffsetAndMetadata> copied = Map.of();
 
+  private Map<OffsetSync.Key, OffsetAndMetadata> beforeFence = Map.of();
+
   PromotionOffsets(
       LinkConfig link,
       OffsetSites sites,
@@ -59,6 +61,7 @@ final class PromotionOffsets {
     if (offsets.isEmpty()) {
       return;
     }
+    beforeFence = offsets;
     var pending = new HashMap<>(offsets);
     polling.until(
         () -> {
@@ -74,8 +77,10 @@ final class PromotionOffsets {
   void copyLast(Polling polling) throws CommandException, IOException, InterruptedException {
     polling.until(
         () -> {
-          var offsets = sites.source().read(sites.source().groups(link.groups()), topics, false);
-          copied = sites.source().read(groupsOf(offsets), topics, true);
+          copied = sites.source().read(sites.source().groups(link.groups()), topics, true);
+          // An offset that is missing now is either pending or deleted.
+          Set<String> unclear = groupsOf(filter(beforeFence, key -> !copied.containsKey(key)));
+          var offsets = sites.source().read(unclear, topics, false);
           offsets.keySet().removeAll(copied.keySet());
           return offsets.isEmpty() ? null : unstable(offsets);
         });
