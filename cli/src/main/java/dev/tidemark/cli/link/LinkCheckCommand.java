@@ -181,7 +181,7 @@ final class LinkCheckCommand extends AdminCommand {
       problems.addAll(
           transactions.open().isEmpty() ? List.of(FailureText.clause(e)) : transactions.open());
     }
-    SyncStatus sync = local.reports(List.of()).sync(name);
+    SyncStatus sync = mirrors.isEmpty() ? null : local.reports(List.of()).sync(name);
     if (sync != null) {
       sync.problems().stream().filter(one -> !problems.contains(one)).forEach(notes::add);
     }
