@@ -175,7 +175,7 @@ final class LinkCheckCommand extends AdminCommand {
       if (!mirrors.isEmpty()) {
         PromotionChecks.requireUnpaused(link);
         var unused = PromotionChecks.originals(local, other, mirrors);
-        new Polling(timeout).until(new ReadinessWait(local, other, mirrors));
+        new Polling(timeout).until(new ReadinessWait(local, other, mirrors, timeout));
       }
     } catch (CommandException e) {
       problems.addAll(

@@ -189,7 +189,7 @@ final class PromoteCommand extends TopicsCommand {
       local.validateState(originals, TopicLink.State.WRITABLE);
       var current = requireIdleGroups(other, link.groups(), originals, allowActiveGroups);
       Polling polling = new Polling(timeout);
-      polling.until(new ReadinessWait(local, other, originals));
+      polling.until(new ReadinessWait(local, other, originals, timeout));
       offsets.prepare(current, polling);
     } catch (CommandException | IOException e) {
       throw CommandException.failed(

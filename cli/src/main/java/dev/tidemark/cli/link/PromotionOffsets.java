@@ -125,6 +125,9 @@ final class PromotionOffsets {
     if (!changes.isDryRun()) {
       due.apply();
     }
+    if (allowsActive) {
+      due.excuseGroupsWithMembers();
+    }
     GroupOffsets.requireNone(due.failures());
     return null;
   }

@@ -8,6 +8,7 @@ import dev.tidemark.link.OffsetSync;
 import dev.tidemark.server.link.LeaderReports;
 import dev.tidemark.server.link.TopicFacts;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * end of the transactions that were open when the wait began.
  */
 final class ReadinessWait implements Polling.Check {
-  private static final long MAX_LAG_MS = 5_000;
+  private static final long BRIEF_LAG_MS = 5_000;
 
   /** Brokers notice a corrected link file or right within this time. */
   private static final long REPAIR_MS = 10_000;
@@ -27,10 +28,13 @@ final class ReadinessWait implements Polling.Check {
   private final Site local;
   private final Site source;
   private final List<TopicFacts> mirrors;
+  private final long maxLagMs;
   private final long startMs = LeaderReports.nowMs();
   private final OffsetSync marks = new OffsetSync();
 
-  ReadinessWait(Site local, Site source, List<TopicFacts> mirrors) {
+  ReadinessWait(Site local, Site source, List<TopicFacts> mirrors, Duration timeout) {
+    // A steady lag is no obstacle if it drains well within the timeout.
+    this.maxLagMs = Math.max(BRIEF_LAG_MS, timeout.toMillis() / 2);
     this.local = local;
     this.source = source;
     this.mirrors = mirrors;
@@ -53,7 +57,7 @@ final class ReadinessWait implements Polling.Check {
         return failure;
       }
       MirrorPosition position = reports.position(partition);
-      if (position.lagMs() < 0 || position.lagMs() > MAX_LAG_MS) {
+      if (position.lagMs() < 0 || position.lagMs() > maxLagMs) {
         return partition + " has not caught up; wait for that with 'tidemark link describe --wait'";
       }
       positions.put(partition, position);

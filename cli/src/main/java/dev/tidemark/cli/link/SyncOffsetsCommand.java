@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "sync-offsets",
     description =
-        "Copies the offsets of the link's groups now, except in topics that a group's members read. A promoted topic gets the missing ones and, if it is named, the higher ones.")
+        "Copies the offsets of the link's groups now, except in topics that a group's members read. A promoted topic must be named, and gets the missing and the higher ones.")
 final class SyncOffsetsCommand extends TopicsCommand {
   @Option(
       names = "--to-source",
@@ -76,13 +76,15 @@ final class SyncOffsetsCommand extends TopicsCommand {
           changes,
           () -> {
             mirrored.apply();
+            mirrored.excuseGroupsWithMembers();
             GroupOffsets.requireNone(mirrored.failures());
           });
       GroupOffsets.requireNone(mirrored.failures());
       noteKept(mirrored.reading(), changes);
     }
     List<TopicFacts> promoted = byState.get(TopicLink.State.WRITABLE);
-    if (promoted != null) {
+    // A group may have been reset or deleted here, which a run for a later wave must not undo.
+    if (promoted != null && !named.isEmpty()) {
       var due = dueAfterPromotion(link, local, other, promoted);
       commit(
           GroupOffsets.groupsOf(due),
@@ -101,7 +103,6 @@ final class SyncOffsetsCommand extends TopicsCommand {
     }
   }
 
-  /** A lower offset here may be a deliberate reset, which a run for a later wave must not undo. */
   private Map<OffsetSync.Key, OffsetAndMetadata> dueAfterPromotion(
       LinkConfig link, Site local, Site other, List<TopicFacts> promoted)
       throws IOException, InterruptedException {
@@ -116,11 +117,7 @@ final class SyncOffsetsCommand extends TopicsCommand {
         });
     var own = local.offsets().read(GroupOffsets.groupsOf(offsets), topics, false);
     return GroupOffsets.filter(
-        offsets,
-        key ->
-            named.isEmpty()
-                ? !own.containsKey(key)
-                : GroupOffsets.offsetOf(own, key) < GroupOffsets.offsetOf(offsets, key));
+        offsets, key -> GroupOffsets.offsetOf(own, key) < GroupOffsets.offsetOf(offsets, key));
   }
 
   private static Map<OffsetSync.Key, OffsetAndMetadata> dueAtSource(

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.cli.common.ExitCodes;
 import dev.tidemark.link.OffsetSync;
+import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.server.link.GroupOffsets;
+import dev.tidemark.server.link.OffsetChanges;
 import dev.tidemark.server.link.OffsetLedger;
+import dev.tidemark.server.link.OffsetSites;
 import dev.tidemark.testing.Await;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -98,12 +101,14 @@ class LinkWavesTest {
     next.admin.deleteConsumerGroupOffsets("a", Set.of(new TopicPartition("a2", 0))).all().get();
     next.run("link promote a", old).requireRejected(ExitCodes.FAILURE, "sync-offsets a a2");
     next.run("link sync-offsets a", old).requireSuccess();
+    assertThat(next.committed("a", "a2")).isEqualTo(-1);
+    next.run("link sync-offsets a a2", old).requireSuccess();
     assertThat(next.committed("a", "a2")).isEqualTo(3);
     assertThat(next.committed("a", "a1")).isEqualTo(1);
   }
 
   @Test
-  void aCopiedOffsetFollowsTheSourceDownAcrossARestartAndIsDeletedWithIt() throws Exception {
+  void aCopiedOffsetFollowsTheSourceDownAcrossARestartAndOutlivesIt() throws Exception {
     mirror("b", "b1");
     Await.until("the ledger", () -> next.committed(OffsetLedger.groupOf("b"), "b1") == 2);
     next.kill();
@@ -112,12 +117,31 @@ class LinkWavesTest {
     Await.until("the lower offset", () -> next.committed("b", "b1") == 1);
 
     old.admin.deleteConsumerGroups(List.of("b")).all().get();
-    Await.until("the deletion", () -> next.committed("b", "b1") == -1);
+    next.run("link sync-offsets b", old).requireSuccess();
+    assertThat(next.committed("b", "b1")).isEqualTo(1);
 
     next.commit("b", "b1", 3);
     old.commit("b", "b1", 1);
     next.run("link sync-offsets b", old).requireSuccess();
     assertThat(next.committed("b", "b1")).isEqualTo(3);
+  }
+
+  @Test
+  void aPassThatHasWaitedDoesNotUndoAReset() throws Exception {
+    mirror("j", "j1");
+    TopicPartition partition = new TopicPartition("j1", 0);
+    OffsetSync beforeReset = new OffsetSync();
+    beforeReset.onRead(Map.of(new OffsetSync.Key("j", partition), new OffsetAndMetadata(3)), 0);
+    var sites =
+        new OffsetSites(
+            new GroupOffsets(old.admin, "the source"),
+            new GroupOffsets(next.admin, "here"),
+            null,
+            "j");
+    var link = new LinkConfig("j", "", "j1", "j", -1, 200, 1);
+
+    assertThat(new OffsetChanges(link, sites, beforeReset, Set.of(partition), Set.of()).groups())
+        .isEmpty();
   }
 
   @Test

@@ -15,7 +15,10 @@ import java.util.TreeMap;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/** What makes the local group offsets follow one read of the source's. */
+/**
+ * What makes the local group offsets follow one read of the source's. None is deleted: the source
+ * also expires the offsets of a group that has moved here and is idle.
+ */
 public final class OffsetChanges {
   private final OffsetSites sites;
   private final OffsetSync rules;
@@ -24,7 +27,7 @@ public final class OffsetChanges {
   private final Set<String> skipped;
   private final Map<OffsetSync.Key, OffsetAndMetadata> own;
   private final Map<OffsetSync.Key, OffsetAndMetadata> commits;
-  private final Map<OffsetSync.Key, OffsetAndMetadata> deletions;
+
   private final GroupMembers members;
   private final Set<String> reading;
 
@@ -44,7 +47,7 @@ public final class OffsetChanges {
     this.sites = sites;
     this.rules = rules;
     Set<String> groups = groupsOf(rules.offsets());
-    groups.addAll(sites.local().groups(link.groups()));
+
     var all = sites.local().read(groups, topic -> true, false, failures);
     own = filter(all, key -> mirrors.contains(key.partition()));
     ledger = new OffsetLedger(sites.local(), link.name());
@@ -55,55 +58,43 @@ public final class OffsetChanges {
     var copies = filter(own, key -> ledger.isCopy(key, offsetOf(own, key)));
     commits =
         filter(rules.due(mirrors, own, copies.keySet()), key -> !skipped.contains(key.group()));
-    // The source expires the offsets of a group that has moved here, also in its idle partitions.
-    Set<String> moved = groupsOf(filter(all, key -> !ledger.isCopy(key, offsetOf(all, key))));
-    deletions =
-        filter(
-            copies,
-            key ->
-                !rules.offsets().containsKey(key)
-                    && !moved.contains(key.group())
-                    && !skipped.contains(key.group()));
-
     members = sites.local().members(groups());
     reading = groupsOf(filter(commits, members::mayRead));
     commits.keySet().removeIf(members::mayRead);
-    deletions.keySet().removeIf(key -> members.hasMembers(key.group()));
+
     confirmAtSource();
   }
 
-  /**
-   * Reads again before an offset is lowered or deleted. Another pass may have copied a newer one, a
-   * listing omits the groups that ACLs hide, and a deleted topic takes its offsets along.
-   */
-  private void confirmAtSource() throws IOException, InterruptedException {
-    var lowered = filter(commits, key -> offsetOf(commits, key) < offsetOf(own, key));
-    Set<String> groups = groupsOf(lowered);
-    groups.addAll(groupsOf(deletions));
-    var current = sites.source().read(groups, topic -> true, false, failures);
+  /** A pass can wait long, and must not undo what another has copied meanwhile, such as a reset. */
+  private void confirmAtSource() throws InterruptedException {
+    var current = sites.source().read(groups(), topic -> true, false, failures);
     commits
-        .keySet()
+        .entrySet()
         .removeIf(
-            key ->
-                lowered.containsKey(key)
-                    && (!current.containsKey(key) || offsetOf(current, key) >= offsetOf(own, key)));
-    if (!deletions.isEmpty()) {
-      Set<String> topics = TopicFacts.names(sites.source().admin(), sites.source().side());
-      deletions
-          .keySet()
-          .removeIf(
-              key ->
-                  current.containsKey(key)
-                      || failures.containsKey(key.group())
-                      || !topics.contains(key.partition().topic()));
-    }
+            commit -> {
+              long wanted = commit.getValue().offset();
+              long now = offsetOf(current, commit.getKey());
+              long local = offsetOf(own, commit.getKey());
+              return now < wanted || (wanted < local && now >= local);
+            });
   }
 
   /** The groups that {@link #apply} changes. */
   public Set<String> groups() {
-    Set<String> groups = groupsOf(commits);
-    groups.addAll(groupsOf(deletions));
-    return groups;
+    return groupsOf(commits);
+  }
+
+  /**
+   * Counts the failed groups that have members as {@link #reading}. Committing for them needs a
+   * right that the caller may lack.
+   */
+  public void excuseGroupsWithMembers() {
+    for (String group : groups()) {
+      if (members.hasMembers(group) && failures.remove(group) != null) {
+        reading.add(group);
+        commits.keySet().removeIf(key -> key.group().equals(group));
+      }
+    }
   }
 
   /** The groups that keep other offsets than the source's, since their members read here. */
@@ -132,7 +123,7 @@ public final class OffsetChanges {
   /** Ends the pass. One group's failure does not stop the others. */
   public void apply() throws InterruptedException {
     failures.putAll(sites.commit(commits, members));
-    failures.putAll(sites.local().delete(deletions));
+
     skipped.addAll(failures.keySet());
     rules.onCommitted(skipped);
     ledger.record(
