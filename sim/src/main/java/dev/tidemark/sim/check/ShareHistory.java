@@ -136,7 +136,7 @@ public final class ShareHistory {
         || (group.readCommitted
             && !batch.isControlBatch()
             && source.span != null
-            && (!source.span.hasEnded() || source.span.isAborted()))) {
+            && !Boolean.TRUE.equals(source.span.commits))) {
       if (!hasLostRecords(partition)) {
         violation(
             Invariant.SHARE_COMMITTED_ONLY,
