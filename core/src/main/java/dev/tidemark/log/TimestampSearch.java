@@ -48,7 +48,7 @@ public final class TimestampSearch {
                   }
                 },
                 failure -> onOutdated.run())
-            .via(callback -> Failures.contain(callback, onFailure::accept)));
+            .via(callback -> Failures.contain(callback, onFailure)));
   }
 
   private record Result(@Nullable TimestampedOffset found) {}
