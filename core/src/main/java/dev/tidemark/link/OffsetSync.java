@@ -16,26 +16,41 @@ import org.jspecify.annotations.Nullable;
  * one mirror and writes another then repeats work after a failover, but loses none.
  */
 public final class OffsetSync {
-  /** How long the source may take from the first marker of a transaction to its last. */
-  private static final long MARKER_DELAY_MS = 3_000;
 
   /** One group's position in one partition. */
   public record Key(String group, TopicPartition partition) {}
 
   /** The source's offsets as of the last pass that dealt with them. */
-  private final Map<Key, Long> handled = new HashMap<>();
+  private final Map<Key, Long> handled;
 
   /** For each mirror, an offset at or above the source's high watermark at the time of the read. */
   private final Map<TopicPartition, Long> marks = new HashMap<>();
 
+  /** When a mirror's open transactions were found not to have committed any of the offsets. */
+  private final Map<TopicPartition, Long> excusedAtMs = new HashMap<>();
+
   private Map<Key, OffsetAndMetadata> waiting = Map.of();
   private long readAtMs;
+
+  public OffsetSync() {
+    this(new HashMap<>());
+  }
+
+  private OffsetSync(Map<Key, Long> handled) {
+    this.handled = handled;
+  }
+
+  /** The rules for a pass that overtakes this one. Only one of them acts on a reset. */
+  public OffsetSync fork() {
+    return new OffsetSync(handled);
+  }
 
   /** Starts a pass. {@code nowMs} must be taken after the source's response. */
   public void onRead(Map<Key, OffsetAndMetadata> offsets, long nowMs) {
     waiting = offsets;
     readAtMs = nowMs;
     marks.clear();
+    excusedAtMs.clear();
     handled.keySet().retainAll(offsets.keySet());
   }
 
@@ -53,6 +68,10 @@ public final class OffsetSync {
       if (position.isCompleteAsOf(askedAtMs - readAtMs)) {
         marks.merge(mirror.getKey(), position.highWatermark(), Math::min);
       }
+      Long excusedMs = excusedAtMs.get(mirror.getKey());
+      if (excusedMs != null && position.isCompleteAsOf(askedAtMs - excusedMs)) {
+        continue;
+      }
       if (awaited == null
           && position.lastStableOffset() < marks.getOrDefault(mirror.getKey(), Long.MAX_VALUE)) {
         awaited = mirror.getKey();
@@ -62,17 +81,23 @@ public final class OffsetSync {
   }
 
   /**
-   * The position for {@link #awaited} without the transactions that were still open at the source
-   * well after the read. Those had not committed any of the offsets, and may never end (KIP-890).
+   * Lets the pass go on despite a mirror's open transactions below an offset, for which the source
+   * owed no commit marker. The mirror must still copy the markers that the source had written by
+   * {@code nowMs}.
+   *
+   * @param completeAsOfMs up to when the mirror was complete before its transactions were listed
    */
-  public MirrorPosition withoutLongTransactions(MirrorPosition position, long askedAtMs) {
-    return position.isCompleteAsOf(askedAtMs - readAtMs - MARKER_DELAY_MS)
-        ? new MirrorPosition(
-            position.lagMs(),
-            position.highWatermark(),
-            position.highWatermark(),
-            position.logEndOffset())
-        : position;
+  public void excuseTransactions(
+      TopicPartition mirror, long endOffsetExclusive, long completeAsOfMs, long nowMs) {
+    Long mark = marks.get(mirror);
+    if (mark != null && mark <= endOffsetExclusive && completeAsOfMs > readAtMs) {
+      excusedAtMs.putIfAbsent(mirror, nowMs);
+    }
+  }
+
+  /** Another pass has copied this offset, so it is no new reset even if it has moved back. */
+  public void onCopiedBefore(Key key) {
+    handled.remove(key);
   }
 
   /** The source's offsets of this pass. */

@@ -53,6 +53,9 @@ public record LinkConfig(
   /** Followed by a promoted topic that was deleted. The value is the id of the source's topic. */
   public static final String DELETED = "deleted.";
 
+  /** Followed by a topic whose group offsets were not compared since its forced promotion. */
+  public static final String FORCED = "forced.";
+
   /** The highest leader epoch that a mirror may request. It leaves room for a promotion. */
   public static final int MAX_EPOCH = 2_000_000_000;
 
@@ -110,7 +113,7 @@ public record LinkConfig(
     return PREFIX + link + "." + suffix;
   }
 
-  /** The full names of all configs that a link can have, apart from {@link #DELETED}. */
+  /** The full names of all configs that a link can have, apart from those about one topic. */
   public static List<String> keys(String link) {
     return KEYS.names().stream().map(suffix -> key(link, suffix)).toList();
   }
@@ -121,14 +124,16 @@ public record LinkConfig(
 
   /** The definition of a link's config under its full name; null if it is not one. */
   static @Nullable ConfigKey find(String key) {
-    if (isDeletion(key)) {
+    if (isAboutTopic(key)) {
       return new ConfigDef()
           .define(
               key,
               ConfigDef.Type.STRING,
               "",
               ConfigDef.Importance.LOW,
-              "The id of a source's topic that is not mirrored again, since it was deleted here after its promotion.")
+              key.startsWith(key(requireNonNull(linkOf(key)), DELETED))
+                  ? "The id of a source's topic that is not mirrored again, since it was deleted here after its promotion."
+                  : "Set from a topic's forced promotion until its group offsets are compared with the source's.")
           .configKeys()
           .get(key);
     }
@@ -149,9 +154,10 @@ public record LinkConfig(
             .get(key);
   }
 
-  private static boolean isDeletion(String key) {
+  private static boolean isAboutTopic(String key) {
     String link = linkOf(key);
-    return link != null && key.startsWith(key(link, DELETED));
+    return link != null
+        && (key.startsWith(key(link, DELETED)) || key.startsWith(key(link, FORCED)));
   }
 
   private static @Nullable String linkOf(String key) {
@@ -183,7 +189,7 @@ public record LinkConfig(
   private static Set<String> namesIn(Collection<String> keys) {
     Set<String> names = new TreeSet<>();
     keys.stream()
-        .filter(key -> !isDeletion(key))
+        .filter(key -> !isAboutTopic(key))
         .map(LinkConfig::linkOf)
         .filter(Objects::nonNull)
         .forEach(names::add);

@@ -77,13 +77,25 @@ class OffsetSyncTest {
   }
 
   @Test
-  void aTransactionIsIgnoredOnlyIfItWasStillOpenAtTheSourceWellAfterTheRead() {
+  void anOpenTransactionIsAwaitedUntilTheMirrorHasCaughtUpWithItsExcuse() {
     sync.onRead(at(10), 1_000);
-    var current = new MirrorPosition(100, 5, 7, 7);
-    var cutOff = new MirrorPosition(58_000, 5, 7, 7);
+    var open = Map.of(OUTPUT, new MirrorPosition(100, 5, 7, 7));
+    assertThat(sync.awaited(open, 2_000)).isEqualTo(OUTPUT);
 
-    assertThat(sync.withoutLongTransactions(current, 2_000)).isEqualTo(current);
-    assertThat(sync.withoutLongTransactions(cutOff, 60_000)).isEqualTo(cutOff);
-    assertThat(sync.withoutLongTransactions(current, 5_000).lastStableOffset()).isEqualTo(7);
+    sync.excuseTransactions(OUTPUT, 6, 1_900, 2_000);
+    sync.excuseTransactions(OUTPUT, 7, 900, 2_000);
+    assertThat(sync.awaited(open, 60_000)).isEqualTo(OUTPUT);
+
+    sync.excuseTransactions(OUTPUT, 7, 59_900, 60_000);
+    assertThat(sync.awaited(open, 60_050)).isEqualTo(OUTPUT);
+    assertThat(sync.awaited(open, 61_000)).isNull();
+  }
+
+  @Test
+  void aResetThatACommandHasCopiedDoesNotRewindTheGroupAgain() {
+    assertThat(pass(5, 5, Set.of())).isEmpty();
+    sync.onRead(at(2), 0);
+    sync.onCopiedBefore(KEY);
+    assertThat(sync.due(Set.of(INPUT), at(6))).isEmpty();
   }
 }

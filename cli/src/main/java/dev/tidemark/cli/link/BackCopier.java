@@ -30,6 +30,7 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Produces the records that promoted topics have taken to the same partitions of the source, and
@@ -64,11 +65,14 @@ final class BackCopier implements AutoCloseable {
    *     back
    */
   record Range(
-      long sharedEndOffset,
-      long startOffset,
-      long endOffset,
-      String promotion,
-      boolean wasFenced) {}
+      long sharedEndOffset, long startOffset, long endOffset, String promotion, boolean wasFenced) {
+    /**
+     * Stands in for {@link #promotion} in the progress until the groups have their first offsets.
+     */
+    String begun() {
+      return promotion + ":begun";
+    }
+  }
 
   BackCopier(String link, Properties local, Site source, Properties remote) {
     this.source = source;
@@ -119,10 +123,26 @@ final class BackCopier implements AutoCloseable {
     return configs;
   }
 
-  /** Ends the transaction of a run that crashed, and fails if the user lacks a right. */
-  void begin(List<TopicPartition> partitions) {
+  /**
+   * Ends the transaction of a run that crashed, and fails if the user lacks a right. Call before
+   * the fence, so that a later run can tell an interrupted copy from one whose progress has
+   * expired.
+   */
+  void begin(Map<TopicPartition, Range> ranges) throws IOException, InterruptedException {
     writer.initTransactions();
-    var unused = progress.committed(Set.copyOf(partitions));
+    Map<TopicPartition, OffsetAndMetadata> stored = progress.committed(ranges.keySet());
+    Map<OffsetSync.Key, OffsetAndMetadata> begun = new HashMap<>();
+    ranges.forEach(
+        (partition, range) -> {
+          if (!range.wasFenced && !hasMetadata(stored.get(partition), range.promotion)) {
+            begun.put(new OffsetSync.Key(id, partition), new OffsetAndMetadata(0, range.begun()));
+          }
+        });
+    GroupOffsets.requireNone(source.offsets().commit(begun));
+  }
+
+  private static boolean hasMetadata(@Nullable OffsetAndMetadata offset, String metadata) {
+    return offset != null && offset.metadata().equals(metadata);
   }
 
   /**
@@ -137,6 +157,7 @@ final class BackCopier implements AutoCloseable {
       Duration patience)
       throws IOException, InterruptedException {
     seek(ranges, groups);
+    storeProgress(ranges);
     long copied = 0;
     long lastProgressMs = LeaderReports.nowMs();
     while (!isComplete(ranges)) {
@@ -149,7 +170,13 @@ final class BackCopier implements AutoCloseable {
             "This cluster returns no more records. Run the command again to go on.");
       }
     }
-    // Also where there was no record, so that a later run leaves those groups alone.
+    storeProgress(ranges);
+    return copied;
+  }
+
+  /** Also where there was no record, so that a later run leaves those groups alone. */
+  private void storeProgress(Map<TopicPartition, Range> ranges)
+      throws IOException, InterruptedException {
     Map<OffsetSync.Key, OffsetAndMetadata> finished = new HashMap<>();
     ranges.forEach(
         (partition, range) ->
@@ -157,7 +184,6 @@ final class BackCopier implements AutoCloseable {
                 new OffsetSync.Key(id, partition),
                 new OffsetAndMetadata(reader.position(partition), range.promotion)));
     GroupOffsets.requireNone(source.offsets().commit(finished));
-    return copied;
   }
 
   /** The source's offsets after the last records that this run has copied. */
@@ -189,9 +215,10 @@ final class BackCopier implements AutoCloseable {
         (key, offset) -> {
           Range range = requireNonNull(ranges.get(key.partition()));
           OffsetAndMetadata done = stored.get(key.partition());
-          boolean hasProgress = done != null && done.metadata().equals(range.promotion);
+          boolean hasProgress = hasMetadata(done, range.promotion);
           long shared = Math.min(offset.offset(), range.sharedEndOffset);
-          boolean isFirstRun = !hasProgress && !range.wasFenced;
+          boolean isFirstRun =
+              (!hasProgress && !range.wasFenced) || hasMetadata(done, range.begun());
           boolean isMapped = hasProgress && range.wasFenced;
           // Otherwise the progress is lost, or the topic was made writable again since.
           if (isFirstRun || (!isMapped && GroupOffsets.offsetOf(current, key) < shared)) {

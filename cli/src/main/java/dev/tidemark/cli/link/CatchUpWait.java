@@ -36,7 +36,7 @@ final class CatchUpWait implements Polling.Check {
 
   @Override
   public @Nullable String missing() throws CommandException, IOException, InterruptedException {
-    long askedAtMs = LeaderReports.nowMs();
+
     Map<TopicPartition, Long> current = EpochEnds.ofLogs(source, mirrors);
     if (!current.equals(ends)) {
       ends = current;
@@ -49,9 +49,26 @@ final class CatchUpWait implements Polling.Check {
         return missing;
       }
     }
-    return askedAtMs - unchangedSinceMs < QUIET_MS
-        ? "the source has just taken records; stop any super user that writes to it"
-        : null;
+    return null;
+  }
+
+  /**
+   * Waits until the source has been quiet for long enough. Returns false if it has taken records
+   * since the mirrors caught up.
+   */
+  boolean staysComplete(Polling polling)
+      throws CommandException, IOException, InterruptedException {
+    Map<TopicPartition, Long> copied = ends;
+    Thread.sleep(Math.max(0, unchangedSinceMs + QUIET_MS - LeaderReports.nowMs()));
+    polling.until(
+        () -> {
+          long askedAtMs = LeaderReports.nowMs();
+          String missing = missing();
+          return missing == null && askedAtMs - unchangedSinceMs < QUIET_MS
+              ? "the source has just taken records; stop any super user that writes to it"
+              : missing;
+        });
+    return ends.equals(copied);
   }
 
   private @Nullable String missingIn(TopicPartition partition, long end, LeaderReports reports)

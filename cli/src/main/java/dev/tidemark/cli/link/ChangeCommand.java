@@ -3,10 +3,12 @@ package dev.tidemark.cli.link;
 import dev.tidemark.cli.common.AdminCommand;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.OutputOptions;
+import dev.tidemark.server.link.AdminPool;
 import dev.tidemark.server.link.TopicSync;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Properties;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -33,7 +35,10 @@ abstract class ChangeCommand extends AdminCommand {
   @Override
   protected final void run(Admin admin) throws CommandException, IOException, InterruptedException {
     Changes changes = new Changes(dryRun, output.format == OutputOptions.Format.TEXT);
-    change(new Site(TopicSync.LOCAL, admin, bootstrap.calls()), changes);
+    Properties properties = bootstrap.clientProperties();
+    try (var clients = new AdminPool(admin, () -> Admin.create(properties))) {
+      change(new Site(TopicSync.LOCAL, clients, bootstrap.calls()), changes);
+    }
     Map<String, Object> document = changes.document();
     document.putAll(results);
     output.print(

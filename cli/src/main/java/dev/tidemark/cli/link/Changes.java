@@ -40,14 +40,18 @@ final class Changes {
     if (!isDryRun) {
       step.run();
     }
-    made.add(change);
-    print((isDryRun ? "Would " : "Done: ") + change + ".");
+    if (!isDryRun || !made.contains(change)) {
+      made.add(change);
+      print((isDryRun ? "Would " : "Done: ") + change + ".");
+    }
   }
 
   /** Adds a sentence that is not a change. */
   void note(String sentence) {
-    notes.add(sentence);
-    print(sentence);
+    if (!notes.contains(sentence)) {
+      notes.add(sentence);
+      print(sentence);
+    }
   }
 
   /**

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
@@ -32,6 +33,7 @@ record CopyBackChecks(String link, Site local, Site source, List<TopicFacts> top
       Map<OffsetSync.Key, OffsetAndMetadata> offsets,
       boolean areNamed)
       throws CommandException, IOException, InterruptedException {
+    requireTransactions(ranges);
     Map<TopicPartition, Long> progress = progress(ranges);
     Map<TopicPartition, Long> ends = EpochEnds.ofLogs(source, topics);
     for (var one : ranges.entrySet()) {
@@ -63,6 +65,22 @@ record CopyBackChecks(String link, Site local, Site source, List<TopicFacts> top
     }
   }
 
+  private void requireTransactions(Map<TopicPartition, BackCopier.Range> ranges)
+      throws CommandException, IOException, InterruptedException {
+    Set<String> written =
+        ranges.entrySet().stream()
+            .filter(one -> one.getValue().startOffset() < one.getValue().endOffset())
+            .map(one -> one.getKey().topic())
+            .collect(Collectors.toSet());
+    for (TopicFacts original : source.topics(written).values()) {
+      if (original.hasOldMessageFormat()) {
+        throw CommandException.failed(
+            "%s has a message format from before Kafka 0.11 at the source, which has no transactions; raise its message.format.version there"
+                .formatted(original.name()));
+      }
+    }
+  }
+
   private Map<TopicPartition, Long> progress(Map<TopicPartition, BackCopier.Range> ranges)
       throws IOException, InterruptedException {
     Map<TopicPartition, Long> progress = new HashMap<>();
@@ -70,7 +88,8 @@ record CopyBackChecks(String link, Site local, Site source, List<TopicFacts> top
         .forEach(
             (key, done) -> {
               BackCopier.Range range = ranges.get(key.partition());
-              if (range != null && range.promotion().equals(done.metadata())) {
+              if (range != null
+                  && List.of(range.promotion(), range.begun()).contains(done.metadata())) {
                 progress.put(key.partition(), done.offset());
               }
             });

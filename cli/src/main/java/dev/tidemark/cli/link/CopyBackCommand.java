@@ -77,7 +77,7 @@ final class CopyBackCommand extends TopicsCommand {
         new BackCopier(
             name, bootstrap.clientProperties(new Properties()), other, source.clientProperties())) {
       if (!changes.isDryRun()) {
-        copier.begin(TopicFacts.partitionsOf(promoted));
+        copier.begin(ranges);
       }
       fenceAndCopy(copier, local, other, promoted, groups, changes);
     } catch (KafkaException e) {

@@ -12,6 +12,7 @@ import dev.tidemark.server.link.TopicFacts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,9 @@ import org.apache.kafka.common.TopicPartition;
 /** Promotes mirrors without the source, and works out what that loses. */
 final class ForcedPromotion {
   private static final Duration END_TIMEOUT = Duration.ofSeconds(5);
+
+  /** The lags of mirrors that keep up differ by less. */
+  private static final long LAG_SPREAD_MS = 5_000;
 
   private ForcedPromotion() {}
 
@@ -57,6 +61,25 @@ final class ForcedPromotion {
               open.getOrDefault(key, List.of())));
     }
     return partitions;
+  }
+
+  /**
+   * The mirrors that group offsets may have overtaken. The loss of the source adds to all lags
+   * alike.
+   */
+  static List<TopicPartition> stragglers(LeaderReports reports) {
+    Map<TopicPartition, Long> behindMs = new HashMap<>();
+    for (TopicPartition key : reports.leaders().keySet()) {
+      MirrorStatus mirror = reports.mirror(key);
+      if (mirror != null) {
+        behindMs.put(key, mirror.behindMs());
+      }
+    }
+    long leastMs = behindMs.values().stream().reduce(Math::min).orElse(0L);
+    behindMs.values().removeIf(ms -> ms < MirrorStatus.LAGGING_MS || ms - leastMs < LAG_SPREAD_MS);
+    return behindMs.keySet().stream()
+        .sorted(Comparator.comparing(TopicPartition::toString))
+        .toList();
   }
 
   /** A partition without a leader must not cost the operator the report on the others. */

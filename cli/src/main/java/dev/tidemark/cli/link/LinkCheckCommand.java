@@ -22,7 +22,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
@@ -40,8 +39,6 @@ import picocli.CommandLine.Parameters;
 final class LinkCheckCommand extends AdminCommand {
   /** For a link without a rate; about half of a gigabit network. */
   private static final long ASSUMED_BYTES_PER_SECOND = 50_000_000;
-
-  private static final Pattern OLD_FORMAT = Pattern.compile("0[.](8|9|10)([.-].*)?");
 
   @Parameters(paramLabel = "LINK", description = "The link's name.")
   String name = "";
@@ -145,14 +142,7 @@ final class LinkCheckCommand extends AdminCommand {
 
   private void checkFormatsAndFence(Site other, List<TopicFacts> originals)
       throws InterruptedException {
-    List<TopicFacts> old =
-        originals.stream()
-            .filter(
-                topic ->
-                    OLD_FORMAT
-                        .matcher(topic.configs().getOrDefault("message.format.version", ""))
-                        .matches())
-            .toList();
+    List<TopicFacts> old = originals.stream().filter(TopicFacts::hasOldMessageFormat).toList();
     if (!old.isEmpty()) {
       notes.add(
           "%s has a message format from before Kafka 0.11. Its records are converted, and clients of that age cannot read them here."
@@ -173,8 +163,8 @@ final class LinkCheckCommand extends AdminCommand {
     try {
       new Polling(timeout).until(transactions);
       if (!mirrors.isEmpty()) {
-        PromotionChecks.requireUnpaused(link);
-        var unused = PromotionChecks.originals(local, other, mirrors);
+        PromotionChecks.requireNoFetchIfPaused(
+            link, local, other, PromotionChecks.originals(local, other, mirrors));
         new Polling(timeout).until(new ReadinessWait(local, other, mirrors, timeout));
       }
     } catch (CommandException e) {

@@ -8,37 +8,41 @@ import dev.tidemark.server.link.OffsetCopy;
 import dev.tidemark.server.link.OffsetSites;
 import dev.tidemark.server.link.TopicFacts;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Reads the source's group offsets, and waits until the mirrors have their records. */
 final class OffsetsWait {
   private OffsetsWait() {}
 
+  /** Commits what is due. */
+  interface Commit {
+    void accept(OffsetChanges due) throws CommandException, IOException, InterruptedException;
+  }
+
   /**
-   * Returns null if there are no groups. Those that must be left out are reported as differences.
+   * Groups that need not wait for a slow mirror are committed earlier. Those that must be left out
+   * are reported as differences.
    */
-  static @Nullable OffsetChanges run(
+  static void run(
       LinkConfig link,
       OffsetSites sites,
       List<TopicFacts> mirrors,
       Polling polling,
-      Changes changes)
+      Changes changes,
+      Commit commit)
       throws CommandException, IOException, InterruptedException {
     OffsetCopy copy = new OffsetCopy(new OffsetSync(), sites);
-    List<OffsetCopy.Due> result = new ArrayList<>();
     polling.until(
         () -> {
           OffsetCopy.Due due = copy.poll(link, mirrors);
-          if (due == null) {
-            return copy.awaited()
-                + " lacks records or transaction markers that the offsets depend on";
+          OffsetChanges offsets = due == null ? null : due.changes();
+          if (offsets != null) {
+            commit.accept(offsets);
           }
-          result.add(due);
-          return null;
+          return due == null || due.isPartial()
+              ? copy.awaited() + " lacks records or transaction markers that the offsets depend on"
+              : null;
         });
     copy.delays().stream().findFirst().ifPresent(changes::difference);
-    return result.get(0).changes();
   }
 }

@@ -17,7 +17,7 @@ final class Polling {
   private static final long NOTICE_INTERVAL_MS = 5_000;
 
   private final Duration timeout;
-  private final long deadlineMs;
+  private long deadlineMs;
 
   /** A condition. */
   interface Check {
@@ -28,6 +28,11 @@ final class Polling {
   Polling(Duration timeout) {
     this.timeout = timeout;
     this.deadlineMs = LeaderReports.nowMs() + timeout.toMillis();
+  }
+
+  /** Grants the whole timeout again. */
+  void restart() {
+    deadlineMs = LeaderReports.nowMs() + timeout.toMillis();
   }
 
   /** Brokers may restart meanwhile, so only a denial ends the wait early. */

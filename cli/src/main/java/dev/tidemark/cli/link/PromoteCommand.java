@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -68,6 +67,9 @@ final class PromoteCommand extends TopicsCommand {
     if (!force) {
       source.connect(link, other -> promotePlanned(link, local, other, topics, mirrors, changes));
     } else if (!mirrors.isEmpty()) {
+      if (!changes.isDryRun()) {
+        new ForcedTopics(local, name).add(Site.namesOf(mirrors), changes);
+      }
       LeaderReports before = local.reports(mirrors);
       List<PromotedPartition> partitions =
           ForcedPromotion.run(local, mirrors, before, changes, new Polling(timeout));
@@ -75,14 +77,15 @@ final class PromoteCommand extends TopicsCommand {
       if (printsText()) {
         PromotedPartition.print(partitions);
       }
-      reportOffsets(link, before.sync(name), changes);
+      reportOffsets(link, before, changes);
       changes.note(
           "If the source returns, stop its writers at once: tidemark link fence %s%s --source-command-config FILE"
               .formatted(name, bootstrap.asOption()));
     }
   }
 
-  private void reportOffsets(LinkConfig link, @Nullable SyncStatus sync, Changes changes) {
+  private void reportOffsets(LinkConfig link, LeaderReports before, Changes changes) {
+    SyncStatus sync = before.sync(name);
     if (link.groups().isEmpty()) {
       changes.note("The link has no groups, so it has copied no offsets.");
     } else if (sync == null || sync.offsetsAgeMs() < 0) {
@@ -93,6 +96,12 @@ final class PromoteCommand extends TopicsCommand {
       changes.note(
           "The group offsets are as of %s s ago."
               .formatted(Phrases.number(sync.offsetsAgeMs() / 1000.0)));
+    }
+    List<TopicPartition> passed = ForcedPromotion.stragglers(before);
+    if (!link.groups().isEmpty() && link.bytesPerSecond() > 0 && !passed.isEmpty()) {
+      changes.note(
+          "Some offsets may not have waited for %s, which lagged. Rewind the groups whose applications write to it."
+              .formatted(Phrases.firstAndCount(passed)));
     }
     if (sync != null) {
       sync.problems().forEach(problem -> changes.note("The link reports: " + problem));
@@ -127,6 +136,9 @@ final class PromoteCommand extends TopicsCommand {
       results.put("leftBehind", left);
       left.forEach(item -> changes.note(item.sentence()));
       requireReady(link, local, other, originals, offsets);
+      if (!changes.isDryRun()) {
+        plan.copyConfigs(); // a large link's sync may not have seen the latest
+      }
       drain(link, local, other, originals, offsets, changes);
       // From here on the fence stays, whatever fails: the request may have taken effect.
       changes.make(
@@ -168,7 +180,7 @@ final class PromoteCommand extends TopicsCommand {
       throws CommandException, IOException, InterruptedException {
     SourceFence fence = new SourceFence(other);
     List<TopicFacts> open = SourceFence.originals(other, promoted);
-    open.removeAll(fence.fenced(open));
+    open.removeAll(Set.copyOf(fence.fenced(open)));
     if (!open.isEmpty()) {
       fence.requirePossible(open);
       changes.make(
@@ -183,7 +195,7 @@ final class PromoteCommand extends TopicsCommand {
       throws CommandException, InterruptedException {
     try {
       if (!sourceStopped) {
-        PromotionChecks.requireUnpaused(link);
+        PromotionChecks.requireNoFetchIfPaused(link, local, other, originals);
         new SourceFence(other).requirePossible(originals);
       }
       local.validateState(originals, TopicLink.State.WRITABLE);
@@ -213,7 +225,7 @@ final class PromoteCommand extends TopicsCommand {
     List<TopicFacts> raised = new ArrayList<>();
     if (!sourceStopped) {
       raised.addAll(originals);
-      raised.removeAll(fence.fenced(originals));
+      raised.removeAll(Set.copyOf(fence.fenced(originals)));
     }
     try {
       if (!sourceStopped) {
@@ -221,12 +233,14 @@ final class PromoteCommand extends TopicsCommand {
             "fence %s at the source".formatted(list(originals)),
             () -> fence.raise(originals, polling));
       }
-      changes.make(
-          "copy the source's last records",
-          () -> polling.until(new CatchUpWait(link, local, other, originals)));
-      if (!link.groups().isEmpty()) {
-        changes.make("copy the groups' last offsets", () -> offsets.copyLast(polling));
-      }
+      CatchUpWait catchUp = new CatchUpWait(link, local, other, originals);
+      // The offsets are copied during the wait for late writes, and again if one has landed.
+      do {
+        changes.make("copy the source's last records", () -> polling.until(catchUp));
+        if (!link.groups().isEmpty()) {
+          changes.make("copy the groups' last offsets", () -> offsets.copyLast(polling));
+        }
+      } while (!changes.isDryRun() && !catchUp.staysComplete(polling));
     } catch (CommandException | IOException | KafkaException e) {
       throw CommandException.failed(
           FailureText.clause(e)
@@ -271,6 +285,8 @@ final class PromoteCommand extends TopicsCommand {
             .toList();
     List<TopicFacts> originals = SourceFence.originals(other, promoted);
     List<TopicPartition> unknown = new ArrayList<>();
+    ForcedTopics records = new ForcedTopics(local, name);
+    Set<String> forced = records.among(names);
     new Polling(SWITCH_TIMEOUT)
         .until(
             () -> {
@@ -285,7 +301,7 @@ final class PromoteCommand extends TopicsCommand {
               unknown.clear();
               unknown.addAll(EpochEnds.inexact(local, copied));
               unknown.removeIf(key -> justDrained.contains(key.topic()));
-              offsets.verify(common);
+              offsets.verify(common, forced);
               if (!longer.isEmpty()) {
                 changes.difference(
                     "the topics are promoted, but the source has records in %s that this cluster lacks; stop whoever writes there, and copy those records by hand"
@@ -293,6 +309,9 @@ final class PromoteCommand extends TopicsCommand {
               }
               return null;
             });
+    if (!changes.hasDifferences()) {
+      records.remove(forced);
+    }
     if (!unknown.isEmpty()) {
       changes.note(
           "%s has deleted the records from before its promotion, so it is unknown whether the source has others."

@@ -32,8 +32,18 @@ final class PromotionChecks {
     return originals;
   }
 
-  static void requireUnpaused(LinkConfig link) throws CommandException {
-    if (link.bytesPerSecond() == 0) {
+  /** A fence at Tidemark starts a leader epoch, after which even a complete mirror must fetch. */
+  static void requireNoFetchIfPaused(
+      LinkConfig link, Site local, Site other, List<TopicFacts> originals)
+      throws CommandException, IOException, InterruptedException {
+    if (link.bytesPerSecond() > 0) {
+      return;
+    }
+    LeaderReports reports = local.reports(originals);
+    if ((other.calls().isTidemark()
+            && new SourceFence(other).fenced(originals).size() < originals.size())
+        || EpochEnds.ofLogs(other, originals).entrySet().stream()
+            .anyMatch(end -> reports.position(end.getKey()).logEndOffset() != end.getValue())) {
       throw CommandException.failed(
           "the link is paused; resume it with 'tidemark link alter %s --rate unlimited'"
               .formatted(link.name()));

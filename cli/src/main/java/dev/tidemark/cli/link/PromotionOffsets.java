@@ -118,9 +118,9 @@ final class PromotionOffsets {
   }
 
   private @Nullable String apply(OffsetChanges due) throws IOException, InterruptedException {
-    if (!allowsActive && !due.reading().isEmpty()) {
+    if (!allowsActive && !due.readingWithoutOffsets().isEmpty()) {
       return "the group %s reads these topics here already, without the source's offsets; stop its consumers here, or give --allow-active-groups to let it keep its own"
-          .formatted(TextTable.escape(first(due.reading())));
+          .formatted(TextTable.escape(first(due.readingWithoutOffsets())));
     }
     if (!changes.isDryRun()) {
       due.apply();
@@ -142,8 +142,10 @@ final class PromotionOffsets {
    * lower one is a difference only if the source's has changed.
    *
    * @param sharedEnds below them, both clusters have the same records
+   * @param forced see {@link ForcedTopics}
    */
-  void verify(Map<TopicPartition, Long> sharedEnds) throws IOException, InterruptedException {
+  void verify(Map<TopicPartition, Long> sharedEnds, Set<String> forced)
+      throws IOException, InterruptedException {
     Set<String> promoted =
         sharedEnds.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet());
     var source = sites.source().read(sites.source().groups(link.groups()), promoted, false);
@@ -164,11 +166,15 @@ final class PromotionOffsets {
                     && offsetOf(own, key)
                         < Math.min(
                             offsetOf(source, key), sharedEnds.getOrDefault(key.partition(), -1L)));
-    // A group that was deleted here since an earlier wave must not fail this one.
-    report(
-        filter(behind, key -> !own.containsKey(key)),
-        "lacks an offset that it has at the source",
-        topics.isEmpty() && !allowsActive);
+    for (boolean wasForced : List.of(true, false)) {
+      report(
+          filter(
+              behind,
+              key ->
+                  !own.containsKey(key) && forced.contains(key.partition().topic()) == wasForced),
+          "lacks an offset that it has at the source",
+          wasForced && !allowsActive);
+    }
     report(filter(behind, own::containsKey), "is further at the source than here", false);
   }
 

@@ -7,7 +7,7 @@ import dev.tidemark.link.MirrorStatus;
 import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.server.link.GroupOffsets;
 import dev.tidemark.server.link.LeaderReports;
-import dev.tidemark.server.link.OffsetChanges;
+import dev.tidemark.server.link.OffsetSites;
 import dev.tidemark.server.link.TopicFacts;
 import java.io.IOException;
 import java.time.Duration;
@@ -26,50 +26,60 @@ final class ReversalCheck implements Polling.Check {
   private final Site source;
   private final List<TopicFacts> mirrors;
   private final Map<TopicPartition, Long> ends = new LinkedHashMap<>();
-  private boolean isOnlyBehind;
+  private long lagMs;
+  private long backlog = Long.MAX_VALUE;
+  private final Duration timeout;
+  private final Polling polling;
 
-  ReversalCheck(Site local, Site source, List<TopicFacts> mirrors) {
+  ReversalCheck(Site local, Site source, List<TopicFacts> mirrors, Duration timeout) {
+    this.timeout = timeout;
+    this.polling = new Polling(timeout);
     this.local = local;
     this.source = source;
     this.mirrors = mirrors;
   }
 
-  void run(LinkConfig link, Duration timeout, Changes changes) throws InterruptedException {
+  /** Returns whether the clusters were compared. */
+  boolean run(LinkConfig link, Changes changes) throws InterruptedException {
     if (link.bytesPerSecond() == 0) {
-      changes.note("The link is paused, so the clusters were not compared.");
-      return;
+      changes.note(
+          "The link is paused, so the clusters were not compared. Resume it, and run the command again.");
+      return false;
     }
     try {
-      new Polling(timeout).until(this);
-      OffsetChanges due =
-          OffsetsWait.run(
-              link, local.offsetsFrom(source, link.name()), mirrors, new Polling(timeout), changes);
-      if (due != null) {
-        due.apply();
-        GroupOffsets.requireNone(due.failures());
-        TopicsCommand.noteKept(due.reading(), changes);
-      }
+      polling.until(this);
+      OffsetSites sites = local.offsetsFrom(source, link.name());
+      // The offsets need what was written while the backlog was copied.
+      OffsetsWait.run(
+          link,
+          sites,
+          mirrors,
+          new Polling(timeout.plusMillis(2 * lagMs)),
+          changes,
+          due -> {
+            due.apply();
+            due.excuseGroupsWithMembers();
+            GroupOffsets.requireNone(due.failures());
+            TopicsCommand.noteKept(due.reading(), changes);
+          });
     } catch (CommandException | IOException e) {
-      if (isOnlyBehind) { // the backlog of a long outage is no failure
-        changes.note(
-            "The mirrors are still copying, so the clusters were not compared. Wait with 'tidemark link describe %s --wait 1h'."
-                .formatted(link.name()));
-      } else {
-        changes.difference(
-            "the topics are mirrors now, but differ from their source: %s; see 'tidemark link describe %s'"
-                .formatted(FailureText.clause(e), link.name()));
-      }
+      changes.difference(
+          "the topics are mirrors now, but differ from their source: %s; see 'tidemark link describe %s'"
+              .formatted(FailureText.clause(e), link.name()));
     }
+    return true;
   }
 
   @Override
   public @Nullable String missing() throws CommandException, IOException {
-    isOnlyBehind = false;
+
     if (ends.isEmpty()) {
       ends.putAll(EpochEnds.ofLogs(source, mirrors));
     }
     LeaderReports reports = LeaderReports.fetch(local.calls(), List.copyOf(ends.keySet()));
     String behind = null;
+    long remaining = 0;
+    lagMs = 0;
     for (var end : ends.entrySet()) {
       MirrorStatus mirror = reports.mirror(end.getKey());
       String failure = CatchUpWait.failureOf(end.getKey(), mirror);
@@ -80,12 +90,17 @@ final class ReversalCheck implements Polling.Check {
         return failure;
       }
       MirrorPosition position = reports.position(end.getKey());
+      lagMs = Math.max(lagMs, position.lagMs());
       // Without a lag, a log that is long enough may still end with its lost tail.
       if (position.lagMs() < 0 || position.highWatermark() < end.getValue()) {
+        remaining += Math.max(0, end.getValue() - position.highWatermark());
         behind = "%s has not copied up to offset %d".formatted(end.getKey(), end.getValue());
       }
     }
-    isOnlyBehind = behind != null;
+    if (remaining < backlog) {
+      polling.restart(); // the backlog of a long outage is no failure
+    }
+    backlog = remaining;
     return behind;
   }
 }

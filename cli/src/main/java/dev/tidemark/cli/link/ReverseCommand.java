@@ -10,6 +10,7 @@ import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.server.diagnosis.Phrases;
 import dev.tidemark.server.link.GroupOffsets;
+import dev.tidemark.server.link.OffsetLedger;
 import dev.tidemark.server.link.OffsetSites;
 import dev.tidemark.server.link.TopicFacts;
 import dev.tidemark.server.link.TopicSync;
@@ -77,7 +78,7 @@ final class ReverseCommand extends TopicsCommand {
     if (!changes.isDryRun()) {
       List<TopicFacts> mirrors =
           all.stream().filter(one -> !one.link().isMirror() || one.isMirrorOf(name)).toList();
-      new ReversalCheck(local, other, mirrors).run(link, timeout, changes);
+      results.put("compared", new ReversalCheck(local, other, mirrors, timeout).run(link, changes));
     }
   }
 
@@ -180,6 +181,9 @@ final class ReverseCommand extends TopicsCommand {
           return null;
         });
     lowerOffsets(local.offsetsFrom(other, name), groups, topics, kept, changes);
+    if (!changes.isDryRun() && !groups.isEmpty()) {
+      letOffsetsFollow(local.offsets(), groups, topics, changes);
+    }
     restartShareGroups(local.offsets(), truncations, changes);
     changes.make(
         "make %s follow the link %s".formatted(list(topics), name),
@@ -201,6 +205,15 @@ final class ReverseCommand extends TopicsCommand {
     } else if (unknown.isEmpty()) {
       changes.note("No record is lost.");
     }
+  }
+
+  /** The groups have moved, so what they committed here before must not outrank a reset there. */
+  private void letOffsetsFollow(
+      GroupOffsets offsets, Set<String> groups, List<TopicFacts> topics, Changes changes)
+      throws IOException, InterruptedException {
+    OffsetLedger ledger = new OffsetLedger(offsets, name);
+    ledger.record(offsets.read(groups, Set.copyOf(Site.namesOf(topics)), false));
+    noteFailures(ledger, changes);
   }
 
   /** The partitions with records here that the other cluster can no longer compare with its own. */

@@ -6,6 +6,7 @@ import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.TextTable;
 import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.protocol.TopicLink;
+import dev.tidemark.server.link.AdminPool;
 import dev.tidemark.server.link.GroupOffsets;
 import dev.tidemark.server.link.LeaderReports;
 import dev.tidemark.server.link.OffsetLedger;
@@ -33,11 +34,19 @@ import org.apache.kafka.common.config.ConfigResource;
  *
  * @param side names it in messages
  */
-record Site(String side, Admin admin, ClusterCalls calls) {
+record Site(String side, AdminPool clients, ClusterCalls calls) {
   static final ConfigResource DEFAULTS = new ConfigResource(ConfigResource.Type.BROKER, "");
 
   /** How many partitions one request may switch to another state. */
   private static final int MAX_SWITCHED = 10_000;
+
+  Site(String side, Admin admin, ClusterCalls calls) {
+    this(side, AdminPool.of(admin), calls);
+  }
+
+  Admin admin() {
+    return clients.first();
+  }
 
   SortedMap<String, LinkConfig> links() throws IOException, InterruptedException {
     return LinkConfig.all(defaults());
@@ -46,7 +55,7 @@ record Site(String side, Admin admin, ClusterCalls calls) {
   /** The cluster's default broker configs. */
   Map<String, String> defaults() throws IOException, InterruptedException {
     Map<String, String> values = new TreeMap<>();
-    await("read the links of " + side, admin.describeConfigs(List.of(DEFAULTS)).all())
+    await("read the links of " + side, admin().describeConfigs(List.of(DEFAULTS)).all())
         .values()
         .forEach(
             config ->
@@ -66,14 +75,20 @@ record Site(String side, Admin admin, ClusterCalls calls) {
   }
 
   String clusterId() throws IOException, InterruptedException {
-    return await("reach " + side, admin.describeCluster().clusterId());
+    return await("reach " + side, admin().describeCluster().clusterId());
   }
 
   /** Those of the topics that exist. Fails if ACLs hide one's configs. */
   SortedMap<String, TopicFacts> topics(Collection<String> names)
       throws IOException, InterruptedException {
+    return topics(names, true);
+  }
+
+  SortedMap<String, TopicFacts> topics(Collection<String> names, boolean withConfigs)
+      throws IOException, InterruptedException {
     List<String> denials = new ArrayList<>();
-    SortedMap<String, TopicFacts> topics = TopicFacts.describe(admin, side, names, denials::add);
+    SortedMap<String, TopicFacts> topics =
+        TopicFacts.describe(admin(), side, names, name -> withConfigs, denials::add);
     if (!denials.isEmpty()) {
       throw new IOException(denials.get(0));
     }
@@ -82,13 +97,13 @@ record Site(String side, Admin admin, ClusterCalls calls) {
 
   /** The topics that are, or were, mirrors of a link. */
   List<TopicFacts> topicsOf(String link) throws IOException, InterruptedException {
-    return topics(TopicFacts.names(admin, side)).values().stream()
+    return topics(TopicFacts.names(admin(), side)).values().stream()
         .filter(topic -> topic.link().name().equals(link))
         .toList();
   }
 
   GroupOffsets offsets() {
-    return new GroupOffsets(admin, side);
+    return new GroupOffsets(clients, side);
   }
 
   /** Commands have their own transactional id, so that they do not fence the link's broker. */
@@ -103,7 +118,7 @@ record Site(String side, Admin admin, ClusterCalls calls) {
 
   void alter(Map<ConfigResource, Collection<AlterConfigOp>> changes, String action)
       throws IOException, InterruptedException {
-    await(action + " in " + side, admin.incrementalAlterConfigs(changes).all());
+    await(action + " in " + side, admin().incrementalAlterConfigs(changes).all());
   }
 
   /**
@@ -143,7 +158,9 @@ record Site(String side, Admin admin, ClusterCalls calls) {
     for (var batch : batches(topics, topic -> Map.of(TopicLink.STATE, state.word()))) {
       await(
           "set the state %s in %s".formatted(state.word(), side),
-          admin.incrementalAlterConfigs(batch, new AlterConfigsOptions().validateOnly(true)).all());
+          admin()
+              .incrementalAlterConfigs(batch, new AlterConfigsOptions().validateOnly(true))
+              .all());
     }
   }
 

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AccessControlEntryFilter;
@@ -38,6 +39,9 @@ import org.jspecify.annotations.Nullable;
 final class SourceFence {
   private static final AccessControlEntry DENY_WRITE =
       new AccessControlEntry("User:*", "*", AclOperation.WRITE, AclPermissionType.DENY);
+
+  /** Kafka writes ACLs to ZooKeeper one by one, and a request that times out is sent again. */
+  private static final int MAX_ACLS_PER_REQUEST = 200;
 
   private final Site source;
   private final boolean isTidemark;
@@ -116,7 +120,9 @@ final class SourceFence {
       return;
     }
     List<AclBinding> acls = aclsOf(originals);
-    await("fence " + source.side(), source.admin().createAcls(acls).all());
+    for (var some : batches(acls)) {
+      await("fence " + source.side(), source.admin().createAcls(some).all());
+    }
     source.awaitEveryBroker("the fence", polling, broker -> listedBy(broker).containsAll(acls));
   }
 
@@ -127,11 +133,19 @@ final class SourceFence {
       return;
     }
     List<AclBinding> acls = aclsOf(originals);
-    await(
-        "lift the fence of " + source.side(),
-        source.admin().deleteAcls(acls.stream().map(AclBinding::toFilter).toList()).all());
+    for (var some : batches(acls)) {
+      await(
+          "lift the fence of " + source.side(),
+          source.admin().deleteAcls(some.stream().map(AclBinding::toFilter).toList()).all());
+    }
     source.awaitEveryBroker(
         "the end of the fence", polling, broker -> Collections.disjoint(listedBy(broker), acls));
+  }
+
+  private static List<List<AclBinding>> batches(List<AclBinding> acls) {
+    return IntStream.iterate(0, start -> start < acls.size(), start -> start + MAX_ACLS_PER_REQUEST)
+        .mapToObj(start -> acls.subList(start, Math.min(acls.size(), start + MAX_ACLS_PER_REQUEST)))
+        .toList();
   }
 
   private static List<AclBinding> aclsOf(List<TopicFacts> topics) {
@@ -151,7 +165,9 @@ final class SourceFence {
    */
   static List<TopicFacts> originals(Site source, List<TopicFacts> topics)
       throws IOException, InterruptedException {
-    SortedMap<String, TopicFacts> found = source.topics(Site.namesOf(topics));
+    // Only Tidemark's configs matter here, and Kafka may read each topic's from ZooKeeper.
+    SortedMap<String, TopicFacts> found =
+        source.topics(Site.namesOf(topics), source.calls().isTidemark());
     List<TopicFacts> originals = new ArrayList<>();
     for (TopicFacts topic : topics) {
       TopicFacts original = found.get(topic.name());

@@ -5,6 +5,7 @@ import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.ConnectionAdvice;
 import dev.tidemark.cli.common.ExitCodes;
 import dev.tidemark.metadata.LinkConfig;
+import dev.tidemark.server.link.AdminPool;
 import dev.tidemark.server.link.TopicSync;
 import java.io.IOException;
 import java.time.Duration;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that say how a command connects to a link's source, with the operator's rights. */
-final class SourceOptions {
+class SourceOptions {
   private static final int TIMEOUT_MS = 15_000;
   private static final ConnectionAdvice ADVICE =
       new ConnectionAdvice(
@@ -70,8 +71,8 @@ final class SourceOptions {
         String.valueOf(
             Math.max(TIMEOUT_MS, Integer.parseInt(properties.getProperty("request.timeout.ms")))));
     Admin admin = Admin.create(properties);
-    try {
-      work.run(new Site(TopicSync.SOURCE, admin, options().calls()));
+    try (var clients = new AdminPool(admin, () -> Admin.create(properties))) {
+      work.run(new Site(TopicSync.SOURCE, clients, options().calls()));
     } finally {
       admin.close(Duration.ZERO);
     }

@@ -3,20 +3,15 @@ package dev.tidemark.cli.link;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.cli.common.CommandException;
-import dev.tidemark.link.MirrorStatus;
 import dev.tidemark.link.OffsetSync;
 import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.server.link.GroupOffsets;
-import dev.tidemark.server.link.LeaderReports;
-import dev.tidemark.server.link.OffsetChanges;
 import dev.tidemark.server.link.OffsetSites;
 import dev.tidemark.server.link.TopicFacts;
 import java.io.IOException;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -59,29 +54,29 @@ final class SyncOffsetsCommand extends TopicsCommand {
             .collect(Collectors.groupingBy(topic -> topic.link().state()));
     List<TopicFacts> mirrors = byState.getOrDefault(TopicLink.State.MIRROR, List.of());
     if (toSource) {
-      var due = dueAtSource(link, local, other, mirrors);
-      commit(
-          GroupOffsets.groupsOf(due),
-          other,
-          changes,
-          () -> requireCommitted(other.offsets().commit(due), changes));
+      OffsetsReturn.run(link, local, other, mirrors, changes);
       return;
     }
     OffsetSites sites = local.offsetsFrom(other, name);
-    OffsetChanges mirrored = OffsetsWait.run(link, sites, mirrors, new Polling(timeout), changes);
-    if (mirrored != null) {
-      commit(
-          mirrored.groups(),
-          local,
-          changes,
-          () -> {
-            mirrored.apply();
-            mirrored.excuseGroupsWithMembers();
-            GroupOffsets.requireNone(mirrored.failures());
-          });
-      GroupOffsets.requireNone(mirrored.failures());
-      noteKept(mirrored.reading(), changes);
-    }
+    OffsetsWait.run(
+        link,
+        sites,
+        mirrors,
+        new Polling(timeout),
+        changes,
+        mirrored -> {
+          commit(
+              mirrored.groups(),
+              local,
+              changes,
+              () -> {
+                mirrored.apply();
+                mirrored.excuseGroupsWithMembers();
+                GroupOffsets.requireNone(mirrored.failures());
+              });
+          GroupOffsets.requireNone(mirrored.failures());
+          noteKept(mirrored.reading(), changes);
+        });
     List<TopicFacts> promoted = byState.get(TopicLink.State.WRITABLE);
     // A group may have been reset or deleted here, which a run for a later wave must not undo.
     if (promoted != null && !named.isEmpty()) {
@@ -94,7 +89,7 @@ final class SyncOffsetsCommand extends TopicsCommand {
     }
   }
 
-  private static void commit(Set<String> groups, Site target, Changes changes, Changes.Step step)
+  static void commit(Set<String> groups, Site target, Changes changes, Changes.Step step)
       throws CommandException, IOException, InterruptedException {
     if (!groups.isEmpty()) {
       changes.make(
@@ -118,20 +113,5 @@ final class SyncOffsetsCommand extends TopicsCommand {
     var own = local.offsets().read(GroupOffsets.groupsOf(offsets), topics, false);
     return GroupOffsets.filter(
         offsets, key -> GroupOffsets.offsetOf(own, key) < GroupOffsets.offsetOf(offsets, key));
-  }
-
-  private static Map<OffsetSync.Key, OffsetAndMetadata> dueAtSource(
-      LinkConfig link, Site local, Site other, List<TopicFacts> mirrors)
-      throws IOException, InterruptedException {
-    Set<String> topics = Set.copyOf(Site.namesOf(mirrors));
-    var offsets = local.offsets().read(local.offsets().groups(link.groups()), topics, false);
-    LeaderReports reports = local.reports(mirrors);
-    OffsetSync rules = new OffsetSync();
-    rules.onRead(offsets, 0);
-    // The offsets of a mirror that has diverged name other records at the source.
-    Set<TopicPartition> same = new HashSet<>(reports.leaders().keySet());
-    same.removeIf(
-        key -> Optional.ofNullable(reports.mirror(key)).map(MirrorStatus::hasStopped).orElse(true));
-    return rules.due(same, other.offsets().read(GroupOffsets.groupsOf(offsets), topics, false));
   }
 }

@@ -7,6 +7,7 @@ import dev.tidemark.link.OffsetSync;
 import dev.tidemark.server.diagnosis.Phrases;
 import dev.tidemark.server.link.GroupMembers;
 import dev.tidemark.server.link.GroupOffsets;
+import dev.tidemark.server.link.OffsetLedger;
 import dev.tidemark.server.link.OffsetSites;
 import dev.tidemark.server.link.TopicFacts;
 import java.io.IOException;
@@ -84,6 +85,17 @@ abstract class TopicsCommand extends ChangeCommand {
     GroupOffsets.requireNone(
         sites.commit(GroupOffsets.filter(offsets, key -> !members.mayRead(key)), members));
     return GroupOffsets.groupsOf(GroupOffsets.filter(offsets, members::mayRead));
+  }
+
+  /** The ledger needs a right of its own, without which a command still does its work. */
+  static void noteFailures(OffsetLedger ledger, Changes changes) {
+    ledger
+        .failures()
+        .forEach(
+            failure ->
+                changes.note(
+                    failure.getMessage()
+                        + " Check the offsets of groups that are reset or deleted at the source."));
   }
 
   static void noteKept(Set<String> groups, Changes changes) {

@@ -7,11 +7,15 @@ import dev.tidemark.cli.common.ExitCodes;
 import dev.tidemark.client.Consistency;
 import dev.tidemark.client.TidemarkClient;
 import dev.tidemark.client.Token;
+import dev.tidemark.server.link.TopicFacts;
+import dev.tidemark.server.link.TopicSync;
 import dev.tidemark.server.survey.ClusterCalls;
 import dev.tidemark.testing.Await;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -87,6 +91,43 @@ class LinkCommandsTest {
         .requireRejected(ExitCodes.FAILURE, "both clusters would take writes");
     next.run("link delete l").requireSuccess();
     assertThat(next.run("link list --format json").json().get("links")).isEmpty();
+  }
+
+  @Test
+  void manyTopicsAndGroupsFollowInBatchesAndTurns() throws Exception {
+    old.admin
+        .createTopics(
+            IntStream.range(0, 210)
+                .mapToObj(index -> new NewTopic("t" + index, 1, (short) 1))
+                .toList())
+        .all()
+        .get();
+    for (int group = 0; group < 100; group++) {
+      old.commit("g" + group, "t", 2);
+    }
+    next.writeLinkFile("l", old);
+    next.run("link create l --topics .* --groups .* --sync-interval 2s", old).requireSuccess();
+    Await.until("the offsets", () -> next.committed("g99", "t") == 2);
+    for (String topic : List.of("t0", "t1")) {
+      old.admin
+          .incrementalAlterConfigs(
+              Map.of(
+                  TopicFacts.resource(topic),
+                  TopicSync.setting(Map.of("retention.ms", "86400002"))))
+          .all()
+          .get();
+      Await.until(
+          "the config", () -> next.run("topic describe " + topic).out().contains("86400002"));
+    }
+    next.run("link alter l --sync-interval 1h").requireSuccess();
+    for (int group = 0; group < 100; group++) {
+      old.commit("g" + group, "t", 3);
+    }
+
+    next.run("link promote l", old).requireSuccess();
+    for (int group = 0; group < 100; group++) {
+      assertThat(next.committed("g" + group, "t")).isEqualTo(3);
+    }
   }
 
   @Test

@@ -26,8 +26,15 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.internals.KafkaFutureImpl;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -72,7 +79,7 @@ class LinkWavesTest {
     Files.writeString(
         dir.resolve("next/" + link + ".properties"), "bootstrap.servers=" + old.servers);
     next.run(
-            "link create %s --topics %s.* --groups %s --sync-interval 200ms"
+            "link create %s --topics %s.* --groups %s --sync-interval 1s"
                 .formatted(link, link, link),
             old)
         .requireSuccess();
@@ -99,7 +106,8 @@ class LinkWavesTest {
     }
 
     next.admin.deleteConsumerGroupOffsets("a", Set.of(new TopicPartition("a2", 0))).all().get();
-    next.run("link promote a", old).requireRejected(ExitCodes.FAILURE, "sync-offsets a a2");
+    assertThat(next.run("link promote a", old).requireSuccess().out())
+        .contains("sync-offsets a a2");
     next.run("link sync-offsets a", old).requireSuccess();
     assertThat(next.committed("a", "a2")).isEqualTo(-1);
     next.run("link sync-offsets a a2", old).requireSuccess();
@@ -124,6 +132,175 @@ class LinkWavesTest {
     old.commit("b", "b1", 1);
     next.run("link sync-offsets b", old).requireSuccess();
     assertThat(next.committed("b", "b1")).isEqualTo(3);
+  }
+
+  @Test
+  void aPausedLinkIsPromotedIfThatNeedsNoFetch() throws Exception {
+    mirror("k", "k1", "k2");
+    next.run("link alter k --rate 0").requireSuccess();
+    fallBehind("k2");
+
+    old.admin
+        .createAcls(
+            List.of(
+                new AclBinding(
+                    new ResourcePattern(ResourceType.TOPIC, "k", PatternType.PREFIXED),
+                    new AccessControlEntry(
+                        "User:*", "*", AclOperation.READ, AclPermissionType.ALLOW))))
+        .all()
+        .get();
+    var command = new CutCommand(CutCommand.Cut.NONE, 0);
+
+    assertThat(command.run("promote k k1", next, old, false).text())
+        .contains("paused", "fenced and promoted nothing");
+    assertThat(command.run("promote k k2", next, old, true).text())
+        .contains("paused", "fenced and promoted nothing");
+    assertThat(command.run("promote k k1", next, old, true).text()).startsWith("ok");
+  }
+
+  /** A Fetch that was under way still gets the first record. */
+  private static void fallBehind(String topic) {
+    for (int count = 0; count < 3; count++) {
+      old.produce(topic, "x".repeat(2_000)).requireSuccess();
+    }
+  }
+
+  @Test
+  void aMirrorThatLagsTooFarIsNotFenced() throws Exception {
+    mirror("m", "m1");
+    next.run("link alter m --rate 1B/s").requireSuccess();
+    fallBehind("m1");
+    Await.until(
+        "the lag",
+        () ->
+            next.run("link describe m --format json").json().at("/partitions/0/lagMs").asLong()
+                > 5_000);
+
+    next.run("link promote m --timeout 100ms", old)
+        .requireRejected(
+            ExitCodes.FAILURE, "m1-0 has not caught up", "fenced and promoted nothing");
+  }
+
+  @Test
+  void anOffsetThatAForcedPromotionLeftBehindFailsPromotionsUntilItIsCopied() throws Exception {
+    mirror("n", "n1");
+    next.run("link promote n --force").requireSuccess();
+    next.run("link alter n --groups n.*").requireSuccess();
+    old.commit("n-late", "n1", 1);
+    next.run("link fence n", old).requireSuccess();
+
+    next.run("link promote n", old).requireRejected(ExitCodes.FAILURE, "sync-offsets n n1");
+    next.run("link sync-offsets n n1", old).requireSuccess();
+    next.run("link promote n", old).requireSuccess();
+    next.admin.deleteConsumerGroups(List.of("n-late")).all().get();
+    next.run("link promote n", old).requireSuccess();
+  }
+
+  @Test
+  void onlyOffsetsThatWereCommittedHereGoBackToTheSource() throws Exception {
+    mirror("p", "p1");
+    next.run("link sync-offsets p", old).requireSuccess();
+    old.admin.deleteConsumerGroups(List.of("p")).all().get();
+    next.run("link sync-offsets p --to-source", old).requireSuccess();
+    assertThat(old.committed("p", "p1")).isEqualTo(-1);
+
+    next.commit("p", "p1", 3);
+    next.run("link sync-offsets p --to-source", old).requireSuccess();
+    assertThat(old.committed("p", "p1")).isEqualTo(3);
+  }
+
+  @Test
+  void aReversalOutlastsItsTimeoutWhileItsBacklogShrinks() throws Exception {
+    mirror("q", "q1");
+    next.run("link promote q --force").requireSuccess();
+    for (int count = 0; count < 12; count++) {
+      next.produce("q1", "x".repeat(600_000)).requireSuccess();
+    }
+    next.commit("q", "q1", 15);
+    old.writeLinkFile("q", next);
+    old.run("link create q --topics q1 --groups q --rate 800KB/s", next).requireSuccess();
+
+    old.run("link reverse q q1 --timeout 4s", next).requireSuccess();
+    assertThat(old.committed("q", "q1")).isEqualTo(15);
+  }
+
+  @Test
+  void aGroupThatReadsAgainHereDoesNotStopAPromotion() throws Exception {
+    mirror("r", "r1");
+    try (var member = next.join("r", "r1")) {
+      member.commitSync(Map.of(new TopicPartition("r1", 0), new OffsetAndMetadata(1)));
+      assertThat(next.run("link promote r --timeout 10s", old).requireSuccess().out())
+          .contains("keeps its offsets");
+    }
+  }
+
+  @Test
+  void onlyAGroupWithMembersIsExcusedFromAFailedCommit() throws Exception {
+    for (LinkedNode site : List.of(old, next)) {
+      site.create("s1", Map.of());
+    }
+    next.create("s2", Map.of());
+    old.commit("s-busy", "s1", 0);
+    old.commit("s-idle", "s1", 0);
+    TopicPartition partition = new TopicPartition("s1", 0);
+    var tooLarge = new OffsetAndMetadata(0, "x".repeat(5_000));
+    OffsetSync rules = new OffsetSync();
+    rules.onRead(
+        Map.of(
+            new OffsetSync.Key("s-busy", partition),
+            tooLarge,
+            new OffsetSync.Key("s-idle", partition),
+            tooLarge),
+        0);
+    try (var member = next.join("s-busy", "s2")) {
+      var changes =
+          new OffsetChanges(
+              new LinkConfig("s", "", "s1", "s.*", -1, 200, 1),
+              next.offsetsFrom(old.admin),
+              rules,
+              Set.of(partition),
+              Set.of());
+      changes.apply();
+      assertThat(changes.failures()).containsOnlyKeys("s-busy", "s-idle");
+
+      changes.excuseGroupsWithMembers();
+      assertThat(changes.failures()).containsOnlyKeys("s-idle");
+      assertThat(changes.reading()).containsExactly("s-busy");
+      member.unsubscribe();
+    }
+  }
+
+  @Test
+  void aCopyBackThatWasKilledAfterItsFenceStillCopiesAReset() throws Exception {
+    mirror("t", "t1");
+    next.run("link promote t --force").requireSuccess();
+    next.commit("t", "t1", 1);
+    for (int writes = 0; !next.run("link describe t").out().contains("fenced"); writes++) {
+      assertThat(
+              new CutCommand(CutCommand.Cut.KILLED_AFTER, writes)
+                  .run("copy-back t", next, old, true)
+                  .text())
+          .startsWith("KILLED");
+    }
+
+    assertThat(new CutCommand(CutCommand.Cut.NONE, 0).run("copy-back t", next, old, true).text())
+        .startsWith("ok");
+    assertThat(old.committed("t", "t1")).isEqualTo(1);
+  }
+
+  @Test
+  void aRepeatedFenceSparesATopicThatHasMovedBack() throws Exception {
+    mirror("u", "u1");
+    next.run("link promote u --force").requireSuccess();
+    next.commit("u", "u1", 1);
+    old.writeLinkFile("u", next);
+    old.run("link create u --topics u1 --groups u", next).requireSuccess();
+    old.run("link reverse u u1", next).requireSuccess();
+    assertThat(old.committed("u", "u1")).as("the reset").isEqualTo(1);
+    old.run("link promote u", next).requireSuccess();
+
+    next.run("link fence u", old).requireSuccess();
+    old.produce("u1", "d").requireSuccess();
   }
 
   @Test

@@ -1,8 +1,13 @@
 package dev.tidemark.cli.link;
 
 import dev.tidemark.cli.CommandUnderTest;
+import dev.tidemark.config.HostPort;
+import dev.tidemark.server.call.Caller;
+import dev.tidemark.server.link.GroupOffsets;
+import dev.tidemark.server.link.OffsetSites;
 import dev.tidemark.server.node.BrokerProcess;
 import dev.tidemark.server.node.FormatOptions;
+import dev.tidemark.server.survey.ClusterCalls;
 import dev.tidemark.testing.Await;
 import dev.tidemark.testing.FreePorts;
 import java.io.IOException;
@@ -46,6 +51,7 @@ final class LinkedNode {
     configs.put("group.share.heartbeat.interval.ms", "200");
     configs.put("transaction.state.log.num.partitions", "1");
     configs.put("group.initial.rebalance.delay.ms", "0");
+    configs.put("replication.quota.window.num", "600"); // a link over its rate stays throttled
     configs.putAll(more);
     start();
     this.admin = Admin.create(Map.of("bootstrap.servers", servers));
@@ -72,10 +78,26 @@ final class LinkedNode {
     Files.writeString(dir.resolve("l.properties"), content);
   }
 
+  void writeLinkFile(String link, LinkedNode source) throws IOException {
+    Path file = dir.resolve(link + ".properties");
+    if (!Files.exists(file)) {
+      Files.writeString(file, "bootstrap.servers=" + source.servers);
+    }
+  }
+
   /** Creates the link l for all topics and groups. */
   void link(LinkedNode source) throws IOException {
     writeLinkFile("bootstrap.servers=" + source.servers);
     run("link create l --topics .* --groups .* --sync-interval 200ms", source).requireSuccess();
+  }
+
+  OffsetSites offsetsFrom(Admin source) {
+    HostPort address = HostPort.parse(servers);
+    return new OffsetSites(
+        new GroupOffsets(source, "the source"),
+        new GroupOffsets(admin, "here"),
+        new ClusterCalls(Caller.PLAINTEXT, address.host(), address.port()),
+        "test");
   }
 
   void awaitCaughtUp() {

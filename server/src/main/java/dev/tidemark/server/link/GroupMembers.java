@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.common.GroupState;
@@ -25,13 +24,14 @@ public final class GroupMembers {
 
   private GroupMembers() {}
 
-  static GroupMembers describe(Admin admin, String side, Set<String> groups)
+  static GroupMembers describe(AdminPool clients, String side, Set<String> groups)
       throws IOException, InterruptedException {
     GroupMembers members = new GroupMembers();
     if (groups.isEmpty()) {
       return members;
     }
-    for (GroupListing group : await("list the groups of " + side, admin.listGroups().all())) {
+    for (GroupListing group :
+        await("list the groups of " + side, clients.first().listGroups().all())) {
       // Before Kafka 2.6, a listing has no state.
       GroupState state = group.groupState().orElse(GroupState.UNKNOWN);
       if (groups.contains(group.groupId())
@@ -42,7 +42,9 @@ public final class GroupMembers {
     }
     var results =
         GroupCalls.start(
-            members.active, group -> admin.describeConsumerGroups(List.of(group)).all());
+            members.active,
+            group ->
+                clients.next(members.active.size()).describeConsumerGroups(List.of(group)).all());
     for (var result : results.entrySet()) {
       try {
         await("describe the group %s in %s".formatted(result.getKey(), side), result.getValue())

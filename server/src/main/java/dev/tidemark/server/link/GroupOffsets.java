@@ -35,7 +35,14 @@ import org.apache.kafka.common.errors.UnknownMemberIdException;
  *
  * @param side names the cluster in errors
  */
-public record GroupOffsets(Admin admin, String side) {
+public record GroupOffsets(AdminPool clients, String side) {
+  public GroupOffsets(Admin admin, String side) {
+    this(AdminPool.of(admin), side);
+  }
+
+  Admin admin() {
+    return clients.first();
+  }
 
   /** The share groups whose names match an RE2 pattern. A link does not copy their state. */
   public List<String> shareGroups(String pattern) throws IOException, InterruptedException {
@@ -52,7 +59,7 @@ public record GroupOffsets(Admin admin, String side) {
     if (pattern.isEmpty()) {
       return List.of();
     }
-    return await("list the groups of " + side, admin.listGroups().all()).stream()
+    return await("list the groups of " + side, admin().listGroups().all()).stream()
         .filter(group -> group.type().equals(Optional.of(GroupType.SHARE)) == areShareGroups)
         .map(GroupListing::groupId)
         .filter(group -> !group.startsWith(OffsetLedger.PREFIX))
@@ -63,7 +70,7 @@ public record GroupOffsets(Admin admin, String side) {
   }
 
   public GroupMembers members(Set<String> groups) throws IOException, InterruptedException {
-    return GroupMembers.describe(admin, side, groups);
+    return GroupMembers.describe(clients, side, groups);
   }
 
   /**
@@ -87,12 +94,14 @@ public record GroupOffsets(Admin admin, String side) {
       boolean onlyStable,
       Map<String, IOException> failures)
       throws InterruptedException {
-    var batch = groups.size() > 1 && supportsBatches() ? fetch(groups, onlyStable) : null;
+    var batch = groups.size() > 1 && supportsBatches() ? fetch(admin(), groups, onlyStable) : null;
     var results =
         GroupCalls.start(
             groups,
             group ->
-                (batch == null ? fetch(List.of(group), onlyStable) : batch)
+                (batch == null
+                        ? fetch(clients.next(groups.size()), List.of(group), onlyStable)
+                        : batch)
                     .partitionsToOffsetAndMetadata(group));
     Map<OffsetSync.Key, OffsetAndMetadata> offsets = new LinkedHashMap<>();
     for (var result : results.entrySet()) {
@@ -112,17 +121,18 @@ public record GroupOffsets(Admin admin, String side) {
     return offsets;
   }
 
-  private ListConsumerGroupOffsetsResult fetch(Collection<String> groups, boolean onlyStable) {
+  private static ListConsumerGroupOffsetsResult fetch(
+      Admin client, Collection<String> groups, boolean onlyStable) {
     Map<String, ListConsumerGroupOffsetsSpec> all = new HashMap<>();
     groups.forEach(group -> all.put(group, new ListConsumerGroupOffsetsSpec()));
-    return admin.listConsumerGroupOffsets(
+    return client.listConsumerGroupOffsets(
         all, new ListConsumerGroupOffsetsOptions().requireStable(onlyStable));
   }
 
   /** The admin client does not reveal API versions, but this feature is newer than the batches. */
   private boolean supportsBatches() throws InterruptedException {
     try {
-      return await("read the features of " + side, admin.describeFeatures().featureMetadata())
+      return await("read the features of " + side, admin().describeFeatures().featureMetadata())
           .finalizedFeatures()
           .containsKey("metadata.version");
     } catch (IOException e) {
@@ -143,7 +153,7 @@ public record GroupOffsets(Admin admin, String side) {
     Map<TopicPartition, Long> starts = new HashMap<>();
     await(
             "read the offsets of %s in %s".formatted(group, side),
-            admin
+            admin()
                 .listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec()))
                 .partitionsToOffsetInfo(group))
         .forEach(
@@ -160,7 +170,7 @@ public record GroupOffsets(Admin admin, String side) {
       throws IOException, InterruptedException {
     await(
         "reset the share group %s in %s, whose consumers must be stopped".formatted(group, side),
-        admin.alterShareGroupOffsets(group, starts).all());
+        admin().alterShareGroupOffsets(group, starts).all());
   }
 
   public static Set<String> groupsOf(Map<OffsetSync.Key, OffsetAndMetadata> offsets) {
@@ -177,7 +187,11 @@ public record GroupOffsets(Admin admin, String side) {
         "commit",
         GroupCalls.start(
             byGroup.keySet(),
-            group -> admin.alterConsumerGroupOffsets(group, byGroup.get(group)).all()));
+            group ->
+                clients
+                    .next(byGroup.size())
+                    .alterConsumerGroupOffsets(group, byGroup.get(group))
+                    .all()));
   }
 
   /** Deletes offsets, and returns the failures by group. */
@@ -189,7 +203,7 @@ public record GroupOffsets(Admin admin, String side) {
         GroupCalls.start(
             byGroup.keySet(),
             group ->
-                admin
+                admin()
                     .deleteConsumerGroupOffsets(group, requireNonNull(byGroup.get(group)).keySet())
                     .all()));
   }

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -45,6 +46,7 @@ final class LinkSync {
   // Only the thread uses these.
   private final OffsetSync rules = new OffsetSync();
   private @Nullable Session session;
+  private int passes;
 
   // Each stays until the step that found it has succeeded.
   private List<String> passProblems = List.of();
@@ -57,18 +59,22 @@ final class LinkSync {
     final LinkFile file;
     final Admin source;
     final Admin local;
+    final AdminPool sourcePool;
+    final AdminPool localPool;
     final OffsetCopy offsets;
 
     Session(LinkFile file, Admin source, Admin local, ClusterCalls calls) {
       this.file = file;
       this.source = source;
       this.local = local;
+      this.sourcePool = new AdminPool(source, () -> admin(file.configs()));
+      this.localPool = new AdminPool(local, () -> admin(node.clientConfigs()));
       this.offsets =
           new OffsetCopy(
               rules,
               new OffsetSites(
-                  new GroupOffsets(source, TopicSync.SOURCE),
-                  new GroupOffsets(local, TopicSync.LOCAL),
+                  new GroupOffsets(sourcePool, TopicSync.SOURCE),
+                  new GroupOffsets(localPool, TopicSync.LOCAL),
                   calls,
                   OffsetLedger.groupOf(name)));
     }
@@ -145,7 +151,13 @@ final class LinkSync {
 
   private void pass(LinkConfig current, long untilMs) throws IOException, InterruptedException {
     Session clients = session();
-    TopicSync topics = TopicSync.plan(current, clients.source, clients.local);
+    // A config's problem is found only by comparing that config.
+    TopicSync topics =
+        TopicSync.plan(
+            current,
+            clients.source,
+            clients.local,
+            topicProblems.isEmpty() ? OptionalInt.of(passes++) : OptionalInt.empty());
     topics.apply();
     if (!topics.newTopics().isEmpty()) {
       LOG.info("[Link {}] Mirroring {}", name, topics.newTopics());
@@ -186,7 +198,7 @@ final class LinkSync {
       due = copy.poll(current, mirrors);
     }
     waitProblems =
-        Stream.concat(copy.delays().stream(), copy.hangingTransactions().stream()).toList();
+        Stream.concat(copy.delays().stream(), copy.transactionProblems().stream()).toList();
     if (due == null) {
       return;
     }
@@ -200,8 +212,9 @@ final class LinkSync {
       failures.removeIf(GroupOffsets::isActive); // its members have just joined
     }
     commitProblems = failures.stream().map(one -> String.valueOf(one.getMessage())).toList();
-    if (failures.isEmpty() && copy.delays().isEmpty()) {
-      offsetsReadAtMs = rules.offsets().isEmpty() ? -1 : due.readAtMs() - startedAtMs;
+    if (failures.isEmpty() && copy.delays().isEmpty() && !due.isPartial()) {
+      offsetsReadAtMs =
+          rules.offsets().isEmpty() ? -1 : Math.max(offsetsReadAtMs, due.readAtMs() - startedAtMs);
     }
   }
 
@@ -233,6 +246,8 @@ final class LinkSync {
 
   private void closeSession() {
     if (session != null) {
+      session.sourcePool.close();
+      session.localPool.close();
       session.source.close(Duration.ZERO);
       session.local.close(Duration.ZERO);
       session = null;

@@ -6,8 +6,9 @@ import static dev.tidemark.server.link.GroupOffsets.groupsOf;
 import dev.tidemark.link.MirrorPosition;
 import dev.tidemark.link.MirrorStatus;
 import dev.tidemark.link.OffsetSync;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -16,18 +17,14 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/** Finds the mirrors that keep failing, and those in which a transaction does not end. */
+/** Finds the mirrors that keep failing, and the groups that depend on a mirror. */
 final class MirrorStalls {
   /** Outlasts an election in either cluster. */
   static final long STUCK_MS = MirrorStatus.LAGGING_MS;
 
-  /** Kafka's default of {@code transaction.max.timeout.ms}, and time to abort. */
-  static final long HANGING_MS = 16 * 60_000;
-
   private final Map<TopicPartition, Stall> failures = new HashMap<>();
-  private final Map<TopicPartition, Stall> transactions = new HashMap<>();
+
   private final Set<TopicPartition> stuck = new LinkedHashSet<>();
-  private final List<String> hanging = new ArrayList<>();
 
   private record Stall(long offset, long sinceMs) {}
 
@@ -35,34 +32,25 @@ final class MirrorStalls {
   void observe(
       Map<TopicPartition, MirrorPosition> positions, Set<TopicPartition> failing, long nowMs) {
     failures.keySet().retainAll(positions.keySet());
-    transactions.keySet().retainAll(positions.keySet());
+
     stuck.clear();
-    hanging.clear();
+
     positions.forEach(
         (partition, position) -> {
           boolean isCurrent = position.lagMs() >= 0 && position.lagMs() < STUCK_MS;
           if (failing.contains(partition)) {
-            if (stalledMs(failures, partition, position.highWatermark(), nowMs) >= STUCK_MS) {
+            if (stalledMs(partition, position.highWatermark(), nowMs) >= STUCK_MS) {
               stuck.add(partition);
             }
           } else if (isCurrent) {
             failures.remove(partition);
           }
-          if (isCurrent
-              && position.lastStableOffset() < position.highWatermark()
-              && stalledMs(transactions, partition, position.lastStableOffset(), nowMs)
-                  >= HANGING_MS) {
-            hanging.add(
-                "%s has a hanging transaction from offset %d on, which prevents a planned promotion. Abort it at the source; see docs/migrate.md#hanging-transactions."
-                    .formatted(partition, position.lastStableOffset()));
-          }
         });
   }
 
-  private static long stalledMs(
-      Map<TopicPartition, Stall> stalls, TopicPartition partition, long offset, long nowMs) {
+  private long stalledMs(TopicPartition partition, long offset, long nowMs) {
     return nowMs
-        - stalls.merge(
+        - failures.merge(
                 partition,
                 new Stall(offset, nowMs),
                 (old, next) -> old.offset == offset ? old : next)
@@ -73,17 +61,29 @@ final class MirrorStalls {
     return List.copyOf(stuck);
   }
 
-  /** One problem for each hanging transaction. */
-  List<String> hanging() {
-    return List.copyOf(hanging);
+  /** The groups that read or {@linkplain #owners own} the topic of one of these partitions. */
+  static Set<String> dependentGroups(
+      Collection<TopicPartition> partitions, Map<OffsetSync.Key, OffsetAndMetadata> offsets) {
+    Set<String> topics = partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
+    Set<String> groups = owners(partitions, offsets);
+    groups.addAll(groupsOf(filter(offsets, key -> topics.contains(key.partition().topic()))));
+    return groups;
   }
 
-  /** The groups that read a stuck topic, or own it as a Streams application owns its changelogs. */
-  Set<String> dependentGroups(Map<OffsetSync.Key, OffsetAndMetadata> offsets) {
-    Set<String> topics = stuck.stream().map(TopicPartition::topic).collect(Collectors.toSet());
+  /**
+   * The groups whose id starts a topic's name, as a Streams application's starts its changelogs'.
+   */
+  static Set<String> owners(
+      Collection<TopicPartition> partitions, Map<OffsetSync.Key, OffsetAndMetadata> offsets) {
+    Set<String> prefixes = new HashSet<>();
+    for (TopicPartition partition : partitions) {
+      String topic = partition.topic();
+      for (int end = topic.indexOf('-'); end >= 0; end = topic.indexOf('-', end + 1)) {
+        prefixes.add(topic.substring(0, end));
+      }
+    }
     Set<String> groups = groupsOf(offsets);
-    groups.removeIf(group -> topics.stream().noneMatch(topic -> topic.startsWith(group + "-")));
-    groups.addAll(groupsOf(filter(offsets, key -> topics.contains(key.partition().topic()))));
+    groups.retainAll(prefixes);
     return groups;
   }
 }

@@ -30,6 +30,7 @@ public final class OffsetChanges {
 
   private final GroupMembers members;
   private final Set<String> reading;
+  private final Set<String> readingWithoutOffsets;
 
   /**
    * Compares the clusters and changes nothing.
@@ -56,10 +57,23 @@ public final class OffsetChanges {
     failures.keySet().retainAll(groupsOf(rules.offsets()));
 
     var copies = filter(own, key -> ledger.isCopy(key, offsetOf(own, key)));
+    rules
+        .offsets()
+        .forEach(
+            (key, offset) -> {
+              if (ledger.isCopy(key, offset.offset())) {
+                rules.onCopiedBefore(key);
+              }
+            });
     commits =
         filter(rules.due(mirrors, own, copies.keySet()), key -> !skipped.contains(key.group()));
     members = sites.local().members(groups());
     reading = groupsOf(filter(commits, members::mayRead));
+    readingWithoutOffsets =
+        groupsOf(
+            filter(
+                commits,
+                key -> members.mayRead(key) && (!own.containsKey(key) || copies.containsKey(key))));
     commits.keySet().removeIf(members::mayRead);
 
     confirmAtSource();
@@ -102,6 +116,13 @@ public final class OffsetChanges {
     return reading;
   }
 
+  /**
+   * Those of {@link #reading} that have no offset, or an outdated copy, and no commit of their own.
+   */
+  public Set<String> readingWithoutOffsets() {
+    return readingWithoutOffsets;
+  }
+
   /** The groups that have committed higher offsets here than at the source, and keep them. */
   public Set<String> ahead() {
     return groupsOf(
@@ -122,6 +143,16 @@ public final class OffsetChanges {
 
   /** Ends the pass. One group's failure does not stop the others. */
   public void apply() throws InterruptedException {
+    // A reset of a consumer's own offset must stay due if its commit fails.
+    ledger.announce(
+        filter(
+            commits,
+            key ->
+                offsetOf(own, key) < offsetOf(commits, key)
+                    || ledger.isCopy(key, offsetOf(own, key))));
+    // OffsetCommit has no condition, so this is as late as a newer commit here can be noticed.
+    var current = sites.local().read(groups(), topic -> true, false, failures);
+    commits.keySet().removeIf(key -> offsetOf(current, key) != offsetOf(own, key));
     failures.putAll(sites.commit(commits, members));
 
     skipped.addAll(failures.keySet());
@@ -132,7 +163,6 @@ public final class OffsetChanges {
             key ->
                 commits.containsKey(key)
                     ? !failures.containsKey(key.group())
-                    : offsetOf(own, key) == offsetOf(rules.offsets(), key)),
-        own);
+                    : offsetOf(own, key) == offsetOf(rules.offsets(), key)));
   }
 }

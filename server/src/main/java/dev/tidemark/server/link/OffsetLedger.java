@@ -1,8 +1,11 @@
 package dev.tidemark.server.link;
 
+import static dev.tidemark.server.link.GroupOffsets.filter;
+import static dev.tidemark.server.link.GroupOffsets.offsetOf;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.link.OffsetSync;
+import dev.tidemark.protocol.TopicLink;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -30,7 +33,8 @@ import org.apache.kafka.common.Uuid;
  */
 public final class OffsetLedger {
   static final String PREFIX = "__tidemark-link-";
-  private static final int FINGERPRINT_CHARS = 6;
+  private static final int GROUP_CHARS = 5;
+  private static final int FINGERPRINT_CHARS = GROUP_CHARS + 4;
 
   /** Fits the default of {@code offset.metadata.max.bytes}. */
   private static final int MAX_FINGERPRINTS = 4096 / FINGERPRINT_CHARS;
@@ -41,14 +45,19 @@ public final class OffsetLedger {
   private final GroupOffsets local;
   private final String group;
   private final SortedMap<String, IOException> failures = new TreeMap<>();
-  private final Map<OffsetSync.Key, OffsetAndMetadata> stored;
+  private Map<OffsetSync.Key, OffsetAndMetadata> stored = Map.of();
   private final Map<TopicPartition, Set<String>> fingerprints = new HashMap<>();
 
   /** Reads the ledger. One that cannot be read counts as empty, and is not written. */
-  OffsetLedger(GroupOffsets local, String link) throws InterruptedException {
+  public OffsetLedger(GroupOffsets local, String link) throws InterruptedException {
     this.local = local;
     this.group = groupOf(link);
-    this.stored = local.read(List.of(group), topic -> true, false, failures);
+    read();
+  }
+
+  private void read() throws InterruptedException {
+    fingerprints.clear();
+    stored = local.read(List.of(group), topic -> true, false, failures);
     stored.forEach((key, entry) -> fingerprints.put(key.partition(), parse(entry.metadata())));
   }
 
@@ -66,34 +75,58 @@ public final class OffsetLedger {
   }
 
   private static String fingerprint(String group, long offset) {
-    UUID hash = UUID.nameUUIDFromBytes((offset + ":" + group).getBytes(StandardCharsets.UTF_8));
-    return new Uuid(hash.getMostSignificantBits(), 0).toString().substring(0, FINGERPRINT_CHARS);
+    return hash(group, GROUP_CHARS) + hash(offset + ":" + group, FINGERPRINT_CHARS - GROUP_CHARS);
   }
 
-  boolean isCopy(OffsetSync.Key key, long offset) {
+  private static String hash(String text, int chars) {
+    UUID hash = UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8));
+    return new Uuid(hash.getMostSignificantBits(), 0).toString().substring(0, chars);
+  }
+
+  public boolean isCopy(OffsetSync.Key key, long offset) {
     return fingerprints
         .getOrDefault(key.partition(), Set.of())
         .contains(fingerprint(key.group(), offset));
   }
 
-  /** Stores that {@code copies} have replaced the offsets with the same keys in {@code before}. */
-  void record(
-      Map<OffsetSync.Key, OffsetAndMetadata> copies, Map<OffsetSync.Key, OffsetAndMetadata> before)
+  /** Call before committing copies, so that none passes for a consumer's commit after a crash. */
+  void announce(Map<OffsetSync.Key, OffsetAndMetadata> copies) throws InterruptedException {
+    store(copies, false);
+  }
+
+  /** Stores that these offsets are copies, and that their groups' earlier ones no longer are. */
+  public void record(Map<OffsetSync.Key, OffsetAndMetadata> copies) throws InterruptedException {
+    store(copies, true);
+  }
+
+  /** Returns whether the partition's entry has changed. */
+  private boolean add(OffsetSync.Key key, long offset, boolean replaces) {
+    String added = fingerprint(key.group(), offset);
+    Set<String> known = fingerprints.computeIfAbsent(key.partition(), any -> new LinkedHashSet<>());
+    boolean hasRemoved =
+        replaces
+            && known.removeIf(
+                one -> one.regionMatches(0, added, 0, GROUP_CHARS) && !one.equals(added));
+    return known.add(added) || hasRemoved;
+  }
+
+  private void store(Map<OffsetSync.Key, OffsetAndMetadata> copies, boolean replaces)
       throws InterruptedException {
+    var news = filter(copies, key -> add(key, offsetOf(copies, key), replaces));
+    if (news.isEmpty()) {
+      return;
+    }
+    read(); // the broker and a command may both write
     Set<TopicPartition> changed = new HashSet<>();
-    // With the highest offset, the ledger's group shows no more lag than any real one.
-    Map<TopicPartition, Long> highest = new HashMap<>();
-    copies.forEach(
+    news.forEach(
         (key, copy) -> {
-          highest.merge(key.partition(), copy.offset(), Math::max);
-          if (!isCopy(key, copy.offset())) {
-            Set<String> known =
-                fingerprints.computeIfAbsent(key.partition(), any -> new LinkedHashSet<>());
-            known.remove(fingerprint(key.group(), GroupOffsets.offsetOf(before, key)));
-            known.add(fingerprint(key.group(), copy.offset()));
+          if (add(key, copy.offset(), replaces)) {
             changed.add(key.partition());
           }
         });
+    // With the highest offset, the ledger's group shows no more lag than any real one.
+    Map<TopicPartition, Long> highest = new HashMap<>();
+    copies.forEach((key, copy) -> highest.merge(key.partition(), copy.offset(), Math::max));
     Map<OffsetSync.Key, OffsetAndMetadata> batch = new HashMap<>();
     for (var rest = changed.iterator(); rest.hasNext() && failures.isEmpty(); ) {
       TopicPartition partition = rest.next();
@@ -112,18 +145,32 @@ public final class OffsetLedger {
     }
   }
 
-  /** Forgets other topics than these, in which the ledger's group would show a growing lag. */
-  void retain(Set<String> topics) throws InterruptedException {
+  /** Forgets the promoted topics, in which the ledger's group would show a growing lag. */
+  void retain(Set<String> mirrors) throws IOException, InterruptedException {
+    var others = filter(stored, key -> !mirrors.contains(key.partition().topic()));
+    if (others.isEmpty()) {
+      return;
+    }
+    // A reversal writes its entries while its topics are fenced.
+    var topics =
+        TopicFacts.describe(
+            local.admin(),
+            local.side(),
+            others.keySet().stream()
+                .map(key -> key.partition().topic())
+                .collect(Collectors.toSet()),
+            denial -> {});
+    topics.values().removeIf(topic -> topic.link().state() != TopicLink.State.WRITABLE);
     Map<OffsetSync.Key, OffsetAndMetadata> batch = new HashMap<>();
-    stored.entrySet().stream()
-        .filter(one -> !topics.contains(one.getKey().partition().topic()))
+    others.entrySet().stream()
+        .filter(one -> topics.containsKey(one.getKey().partition().topic()))
         .limit(MAX_PARTITIONS_PER_COMMIT)
         .forEach(one -> batch.put(one.getKey(), one.getValue()));
     failures.putAll(local.delete(batch));
   }
 
   /** Why the ledger could not be read or written. */
-  Collection<IOException> failures() {
+  public Collection<IOException> failures() {
     return failures.values();
   }
 }

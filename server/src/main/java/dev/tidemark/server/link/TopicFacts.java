@@ -14,6 +14,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -40,6 +42,8 @@ public record TopicFacts(
     int replicationFactor,
     Map<String, String> configs,
     Set<String> explicitKeys) {
+  static final String MESSAGE_FORMAT = "message.format.version";
+  private static final Pattern OLD_FORMAT = Pattern.compile("0[.](8|9|10)([.-].*)?");
 
   /** The names of a cluster's topics that the caller may see. {@code side} names it in errors. */
   public static Set<String> names(Admin admin, String side)
@@ -51,8 +55,22 @@ public record TopicFacts(
   public static SortedMap<String, TopicFacts> describe(
       Admin admin, String side, Collection<String> names, Consumer<String> denied)
       throws IOException, InterruptedException {
+    return describe(admin, side, names, name -> true, denied);
+  }
+
+  /** Leaves the configs of other topics than {@code withConfigs} empty. */
+  public static SortedMap<String, TopicFacts> describe(
+      Admin admin,
+      String side,
+      Collection<String> names,
+      Predicate<String> withConfigs,
+      Consumer<String> denied)
+      throws IOException, InterruptedException {
     var descriptions = admin.describeTopics(names).topicNameValues();
-    var configs = admin.describeConfigs(names.stream().map(TopicFacts::resource).toList()).values();
+    var configs =
+        admin
+            .describeConfigs(names.stream().filter(withConfigs).map(TopicFacts::resource).toList())
+            .values();
     SortedMap<String, TopicFacts> topics = new TreeMap<>();
     for (String name : names) {
       try {
@@ -60,9 +78,11 @@ public record TopicFacts(
             await(
                 "describe %s in %s".formatted(name, side), requireNonNull(descriptions.get(name)));
         Config config =
-            await(
-                "read the configs of %s in %s".formatted(name, side),
-                requireNonNull(configs.get(resource(name))));
+            !withConfigs.test(name)
+                ? new Config(List.of())
+                : await(
+                    "read the configs of %s in %s".formatted(name, side),
+                    requireNonNull(configs.get(resource(name))));
         Map<String, String> values = new TreeMap<>();
         config.entries().stream()
             .filter(one -> one.value() != null)
@@ -94,6 +114,11 @@ public record TopicFacts(
 
   public TopicLink link() {
     return TopicLink.of(configs);
+  }
+
+  /** Whether new records get a format from before Kafka 0.11. */
+  public boolean hasOldMessageFormat() {
+    return OLD_FORMAT.matcher(configs.getOrDefault(MESSAGE_FORMAT, "")).matches();
   }
 
   public boolean isMirrorOf(String link) {

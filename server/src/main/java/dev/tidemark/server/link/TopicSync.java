@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -32,6 +33,14 @@ public final class TopicSync {
   public static final String SOURCE = "the source";
   public static final String LOCAL = "this cluster";
 
+  /** Kafka may read each topic's configs from ZooKeeper, while the group offsets age. */
+  private static final int CONFIGS_PER_TURN = 200;
+
+  private static final int MAX_TURNS = 6;
+
+  /** A request may create only so many partitions, and must not time out. */
+  private static final int PARTITIONS_PER_CREATION = 100;
+
   private final LinkConfig link;
   private final Admin local;
   private final List<String> problems = new ArrayList<>();
@@ -51,6 +60,14 @@ public final class TopicSync {
 
   /** Compares the clusters and changes nothing. */
   public static TopicSync plan(LinkConfig link, Admin source, Admin local)
+      throws IOException, InterruptedException {
+    return plan(link, source, local, OptionalInt.empty());
+  }
+
+  /**
+   * With a {@code turn}, a large link compares the configs of only a share of its existing mirrors.
+   */
+  static TopicSync plan(LinkConfig link, Admin source, Admin local, OptionalInt turn)
       throws IOException, InterruptedException {
     requireSource(link, source);
     TopicSync sync = new TopicSync(link, local);
@@ -74,8 +91,14 @@ public final class TopicSync {
             own.containsKey(name)
                 ? !own.get(name).isMirrorOf(link.name()) && !wanted.test(name)
                 : existing.contains(name) || !wanted.test(name));
+    int turns = turn.isEmpty() ? 1 : Math.min(MAX_TURNS, 1 + originals.size() / CONFIGS_PER_TURN);
+    Predicate<String> withConfigs =
+        name ->
+            !own.containsKey(name)
+                || !own.get(name).isMirrorOf(link.name())
+                || Math.floorMod(name.hashCode() + turn.orElse(0), turns) == 0;
     for (TopicFacts original :
-        TopicFacts.describe(source, SOURCE, originals, sync.problems::add).values()) {
+        TopicFacts.describe(source, SOURCE, originals, withConfigs, sync.problems::add).values()) {
       sync.compare(original, own.get(original.name()));
     }
     return sync;
@@ -150,6 +173,9 @@ public final class TopicSync {
     if (own.partitions() < original.partitions()) {
       growths.put(own.name(), NewPartitions.increaseTo(original.partitions()));
     }
+    if (original.configs().isEmpty()) {
+      return; // it is not their turn
+    }
     Map<String, String> changed = MirrorConfigs.copied(original, own);
     changed.entrySet().removeAll(own.configs().entrySet());
     if (!changed.isEmpty()) {
@@ -204,13 +230,30 @@ public final class TopicSync {
 
   /** One topic's failure does not stop the others. */
   public void apply() throws InterruptedException {
-    // One by one, because a request may create only so many partitions.
+    List<NewTopic> batch = new ArrayList<>();
     for (NewTopic topic : creations) {
-      attempt("create the mirror " + topic.name(), local.createTopics(List.of(topic)).all());
+      if (batch.stream().mapToInt(NewTopic::numPartitions).sum() + topic.numPartitions()
+          > PARTITIONS_PER_CREATION) {
+        create(batch);
+        batch.clear();
+      }
+      batch.add(topic);
     }
+    create(batch);
     for (var growth : local.createPartitions(growths).values().entrySet()) {
       attempt("add partitions to " + growth.getKey(), growth.getValue());
     }
+    copyConfigs();
+  }
+
+  private void create(List<NewTopic> topics) throws InterruptedException {
+    for (var creation : local.createTopics(topics).values().entrySet()) {
+      attempt("create the mirror " + creation.getKey(), creation.getValue());
+    }
+  }
+
+  /** The part of {@link #apply} that changes the configs of existing mirrors. */
+  public void copyConfigs() throws InterruptedException {
     if (!alterations.isEmpty()) {
       for (var change : local.incrementalAlterConfigs(alterations).values().entrySet()) {
         attempt("copy the configs of " + change.getKey().name(), change.getValue());

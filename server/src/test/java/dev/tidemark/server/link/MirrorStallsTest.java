@@ -34,23 +34,10 @@ class MirrorStallsTest {
 
     stalls.observe(positions, Set.of(CHANGELOG), MirrorStalls.STUCK_MS);
     assertThat(stalls.stuck()).containsExactly(CHANGELOG);
-    assertThat(stalls.dependentGroups(OFFSETS)).containsExactly("app", "reader");
+    assertThat(MirrorStalls.dependentGroups(stalls.stuck(), OFFSETS))
+        .containsExactly("app", "reader");
 
     stalls.observe(positions, Set.of(), MirrorStalls.STUCK_MS + 1);
-    assertThat(stalls.dependentGroups(OFFSETS)).isEmpty();
-  }
-
-  @Test
-  void aTransactionHangsOnceItHasOutlastedEveryTimeout() {
-    stalls.observe(Map.of(ORDERS, new MirrorPosition(0, 3, 5, 5)), Set.of(), 0);
-    assertThat(stalls.hanging()).isEmpty();
-
-    stalls.observe(
-        Map.of(ORDERS, new MirrorPosition(0, 3, 9, 9)), Set.of(), MirrorStalls.HANGING_MS);
-    assertThat(stalls.hanging()).singleElement().asString().contains("orders-0", "offset 3");
-
-    stalls.observe(
-        Map.of(ORDERS, new MirrorPosition(0, 8, 9, 9)), Set.of(), MirrorStalls.HANGING_MS + 1);
-    assertThat(stalls.hanging()).isEmpty();
+    assertThat(MirrorStalls.dependentGroups(stalls.stuck(), OFFSETS)).isEmpty();
   }
 }
