@@ -1,6 +1,5 @@
 package dev.tidemark.cli.link;
 
-import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.metadata.LinkConfig;
@@ -8,9 +7,7 @@ import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.server.link.TopicFacts;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import picocli.CommandLine.Command;
 
@@ -55,18 +52,11 @@ abstract class FenceSourceCommand extends TopicsCommand {
             "Not promoted, and so not fenced: %s. Move them with 'tidemark link promote %s TOPIC', or name them to fence them."
                 .formatted(list(mirrors), name));
       }
-      // A source whose topic was promoted after this one has taken it back.
-      Map<String, TopicLink> links = new HashMap<>();
-      topics.forEach(topic -> links.put(topic.name(), topic.link()));
-      for (TopicFacts original : originals) {
-        TopicLink own = requireNonNull(links.get(original.name()));
-        if (own.state() == TopicLink.State.FENCED
-            && original.link().firstEpoch() > own.firstEpoch()) {
-          wanted.remove(original);
-          changes.note(
-              "%s has moved back to the source, and is not fenced there."
-                  .formatted(original.name()));
-        }
+      List<TopicFacts> movedBack = SourceFence.movedBack(topics, originals);
+      if (!movedBack.isEmpty()) {
+        wanted.removeAll(movedBack);
+        changes.note(
+            "Promoted at the source since, and so not fenced: %s.".formatted(list(movedBack)));
       }
       if (!wanted.isEmpty()) {
         fence.requirePossible(wanted);

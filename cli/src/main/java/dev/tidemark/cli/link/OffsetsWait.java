@@ -38,6 +38,9 @@ final class OffsetsWait {
           OffsetChanges offsets = due == null ? null : due.changes();
           if (offsets != null) {
             commit.accept(offsets);
+            if (offsets.wasDisturbed()) {
+              return "a group's offsets keep changing here; stop its consumers";
+            }
           }
           return due == null || due.isPartial()
               ? copy.awaited() + " lacks records or transaction markers that the offsets depend on"

@@ -116,13 +116,7 @@ final class PromoteCommand extends TopicsCommand {
       List<TopicFacts> mirrors,
       Changes changes)
       throws CommandException, IOException, InterruptedException {
-    for (TopicFacts topic : topics) {
-      if (topic.link().state() == TopicLink.State.FENCED) {
-        throw CommandException.failed(
-            "%s is fenced here, so another cluster has taken it over; see 'tidemark link reverse --help'"
-                .formatted(topic.name()));
-      }
-    }
+    PromotionChecks.requireNotTakenOver(other, topics);
     TopicSync plan = TopicSync.plan(link, other.admin(), local.admin());
     if (named.isEmpty()) {
       requireAllMirrored(plan);

@@ -2,6 +2,7 @@ package dev.tidemark.cli.link;
 
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.metadata.LinkConfig;
+import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.server.diagnosis.Phrases;
 import dev.tidemark.server.link.LeaderReports;
 import dev.tidemark.server.link.TopicFacts;
@@ -13,6 +14,24 @@ import org.apache.kafka.common.TopicPartition;
 /** The preconditions of a planned promotion that waiting does not change. */
 final class PromotionChecks {
   private PromotionChecks() {}
+
+  static void requireNotTakenOver(Site other, List<TopicFacts> topics)
+      throws CommandException, IOException, InterruptedException {
+    List<TopicFacts> promoted = topics.stream().filter(one -> !one.link().isMirror()).toList();
+    for (TopicFacts topic : promoted) {
+      if (topic.link().state() == TopicLink.State.FENCED) {
+        throw CommandException.failed(
+            "%s is fenced here, so another cluster has taken it over; see 'tidemark link reverse --help'"
+                .formatted(topic.name()));
+      }
+    }
+    var movedBack = SourceFence.movedBack(promoted, SourceFence.originals(other, promoted));
+    if (!movedBack.isEmpty()) {
+      throw CommandException.failed(
+          "%s has been promoted at the source since; see 'tidemark link reverse --help'"
+              .formatted(Phrases.firstAndCount(Site.namesOf(movedBack))));
+    }
+  }
 
   /** Returns the source's topics. Fails if a mirror has stopped for good. */
   static List<TopicFacts> originals(Site local, Site other, List<TopicFacts> mirrors)

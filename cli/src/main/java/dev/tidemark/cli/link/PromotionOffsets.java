@@ -95,6 +95,9 @@ final class PromotionOffsets {
           if (obstacle != null) {
             return obstacle;
           }
+          if (due.wasDisturbed()) {
+            return "a group's offsets keep changing here; stop its consumers";
+          }
           if (!due.groups().isEmpty()) {
             return "the offsets of the group %s keep changing here; stop its consumers"
                 .formatted(TextTable.escape(first(due.groups())));

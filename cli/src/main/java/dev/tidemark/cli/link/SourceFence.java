@@ -11,9 +11,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -176,5 +178,20 @@ final class SourceFence {
       }
     }
     return originals;
+  }
+
+  /**
+   * The originals that were promoted after their topics here. The later promotion holds, so they
+   * must not be fenced.
+   */
+  static List<TopicFacts> movedBack(List<TopicFacts> topics, List<TopicFacts> originals) {
+    Map<String, Integer> promotions =
+        topics.stream()
+            .filter(topic -> topic.link().isPromoted())
+            .collect(Collectors.toMap(TopicFacts::name, topic -> topic.link().firstEpoch()));
+    return originals.stream()
+        .filter(
+            one -> one.link().firstEpoch() > promotions.getOrDefault(one.name(), Integer.MAX_VALUE))
+        .toList();
   }
 }

@@ -297,8 +297,10 @@ class LinkWavesTest {
     old.run("link create u --topics u1 --groups u", next).requireSuccess();
     old.run("link reverse u u1", next).requireSuccess();
     assertThat(old.committed("u", "u1")).as("the reset").isEqualTo(1);
-    old.run("link promote u", next).requireSuccess();
+    old.run("link promote u --force").requireSuccess();
 
+    next.run("link promote u", old)
+        .requireRejected(ExitCodes.FAILURE, "promoted at the source since");
     next.run("link fence u", old).requireSuccess();
     old.produce("u1", "d").requireSuccess();
   }

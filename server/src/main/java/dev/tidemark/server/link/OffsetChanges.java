@@ -31,6 +31,7 @@ public final class OffsetChanges {
   private final GroupMembers members;
   private final Set<String> reading;
   private final Set<String> readingWithoutOffsets;
+  private boolean wasDisturbed;
 
   /**
    * Compares the clusters and changes nothing.
@@ -132,6 +133,13 @@ public final class OffsetChanges {
                 !commits.containsKey(key) && offsetOf(own, key) > offsetOf(rules.offsets(), key)));
   }
 
+  /**
+   * Whether {@link #apply} left out an offset that changed here meanwhile, and may still be due.
+   */
+  public boolean wasDisturbed() {
+    return wasDisturbed;
+  }
+
   /** What has failed so far, by group. */
   public SortedMap<String, IOException> failures() {
     return failures;
@@ -152,7 +160,14 @@ public final class OffsetChanges {
                     || ledger.isCopy(key, offsetOf(own, key))));
     // OffsetCommit has no condition, so this is as late as a newer commit here can be noticed.
     var current = sites.local().read(groups(), topic -> true, false, failures);
-    commits.keySet().removeIf(key -> offsetOf(current, key) != offsetOf(own, key));
+    var raced = filter(commits, key -> offsetOf(current, key) != offsetOf(own, key));
+    wasDisturbed =
+        raced.keySet().stream()
+            .anyMatch(
+                key ->
+                    offsetOf(current, key) < offsetOf(raced, key)
+                        || offsetOf(raced, key) < offsetOf(own, key));
+    commits.keySet().removeAll(raced.keySet());
     failures.putAll(sites.commit(commits, members));
 
     skipped.addAll(failures.keySet());
