@@ -26,9 +26,12 @@ public final class ClusterFeatures {
   /** The level of tidemark.version from which leaders serve without a lease. */
   public static final short REPLICA_ROUNDS_LEVEL = 4;
 
+  /** The level of tidemark.version from which a promotion needs no marker. */
+  public static final short UNMARKED_PROMOTIONS_LEVEL = 4;
+
   private static final short FIRST_LEVEL_WITH_TRANSACTIONS = 2;
   private static final short FIRST_LEVEL_WITH_COMPACTION_MARKS = 4;
-  private static final short FIRST_LEVEL_WITH_UNMARKED_PROMOTIONS = 4;
+
   private static final short OFF = 0;
 
   private ClusterFeatures() {}
@@ -136,7 +139,7 @@ public final class ClusterFeatures {
 
   /** Whether all brokers recognize a promotion by its leader epochs. */
   public static boolean hasUnmarkedPromotions(MetadataImage image) {
-    return tidemarkLevel(image) >= FIRST_LEVEL_WITH_UNMARKED_PROMOTIONS;
+    return tidemarkLevel(image) >= UNMARKED_PROMOTIONS_LEVEL;
   }
 
   /** Whether a broker's release knows compaction marks. That needs no finalized level. */

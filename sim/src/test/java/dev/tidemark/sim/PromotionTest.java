@@ -264,4 +264,11 @@ class PromotionTest {
 
     assertNewProducerAt(source, 3);
   }
+
+  @Test
+  void olderBrokersCannotBeAdmittedAfterAPromotionWithoutAMarker() {
+    promoteWithAProducer();
+
+    assertThat(mirror.setFeature("tidemark.version", 3)).isEqualTo(Errors.INVALID_UPDATE_VERSION);
+  }
 }

@@ -8,6 +8,7 @@ import dev.tidemark.metadata.MetadataBootstrap;
 import dev.tidemark.metadata.RegisteredShards;
 import dev.tidemark.metadata.RejectedException;
 import dev.tidemark.metadata.TidemarkTopicKeys;
+import dev.tidemark.protocol.TopicLink;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -177,7 +178,16 @@ public final class FeatureUpdate {
     }
     for (String topic : new TreeSet<>(image.topics().topicsByName().keySet())) {
       ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-      for (String key : new TreeSet<>(image.configs().configMapForResource(resource).keySet())) {
+      Map<String, String> configs = image.configs().configMapForResource(resource);
+      if (ClusterFeatures.hasUnmarkedPromotions(image)
+          && dropsLevel(update, ClusterFeatures.UNMARKED_PROMOTIONS_LEVEL)
+          && TopicLink.of(configs).isPromoted()) {
+        throw rejected(
+            update,
+            "topic %s was promoted, and a broker of an earlier release could take its new records for duplicates; keep the level"
+                .formatted(topic));
+      }
+      for (String key : new TreeSet<>(configs.keySet())) {
         if (needs(key, update)) {
           throw rejected(update, "topic %s sets %s; unset it first".formatted(topic, key));
         }
