@@ -10,7 +10,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.tidemark.link.MirrorProblem;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.TimestampType;
@@ -21,6 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A mirror of a source with old API versions or message formats. */
 class OldSourceTest {
@@ -163,5 +168,45 @@ class OldSourceTest {
     add(1, CompressionType.NONE, "a", 0);
 
     awaitCopy();
+  }
+
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, 4 * Long.getLong("tidemark.rounds", 1));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void drawnFormatsAndFaultsLeaveEveryRecordAtItsOffset(long seed) throws IOException {
+    SplittableRandom random = new SplittableRandom(seed);
+    List<String> expected = new ArrayList<>();
+    source.createMirror();
+    for (int step = 0; step < 60; step++) {
+      source.maxFetchBytes = random.nextInt(300, 1_500);
+      long first = source.endOffset() + random.nextInt(2);
+      long[] offsets =
+          LongStream.range(first, first + 4)
+              .filter(one -> one == first || random.nextBoolean())
+              .toArray();
+      add(random.nextInt(3), CompressionType.forId(random.nextInt(4)), "v" + step, offsets);
+      for (long offset : offsets) {
+        expected.add(offset + ":v" + step);
+      }
+      mirror.runForMs(random.nextInt(random.nextBoolean() ? 40 : 3_000));
+      ClusterNode node = mirror.broker(1 + random.nextInt(ALL.size()));
+      if (!node.isRunning()) {
+        node.start();
+      } else if (random.nextInt(8) == 0) {
+        node.kill();
+      } else if (random.nextInt(8) == 0) {
+        node.powerLoss();
+      }
+    }
+    ALL.stream().map(mirror::broker).filter(node -> !node.isRunning()).forEach(ClusterNode::start);
+    awaitCopy();
+
+    assertThat(problem()).isNull();
+    for (int id : ALL) {
+      assertThat(records(mirror, id, TOPIC)).isEqualTo(expected);
+    }
   }
 }
