@@ -15,7 +15,7 @@ import org.apache.kafka.server.common.MetadataVersion;
 import org.jspecify.annotations.Nullable;
 
 /** Apache Kafka's broker as a process: one node that is also its controller. */
-final class KafkaUnderTest implements AutoCloseable {
+public final class KafkaUnderTest implements AutoCloseable {
   private final Path folder;
   private final int port;
   private @Nullable Peer running;
@@ -113,7 +113,8 @@ final class KafkaUnderTest implements AutoCloseable {
     return text.toString();
   }
 
-  private static void format(Path data, int controllerPort) throws Exception {
+  /** Formats the log directory of node 1, the only voter. */
+  public static void format(Path data, int controllerPort) throws Exception {
     Uuid directoryId = Uuid.randomUuid();
     Formatter formatter =
         new Formatter()

@@ -59,11 +59,12 @@ public final class NodeCluster implements AutoCloseable {
     return startFormatted(nodes, network, security);
   }
 
-  /** Three nodes with TLS, SCRAM and an authorizer, and additional lines in their configs. */
-  public static NodeCluster startSecured(TestSecurity security, String more) throws Exception {
-    NodeNetwork network = new DirectNetwork(3);
+  /** Up to three nodes with TLS, SCRAM and an authorizer, and additional lines in their configs. */
+  public static NodeCluster startSecured(int count, TestSecurity security, String more)
+      throws Exception {
+    NodeNetwork network = new DirectNetwork(count);
     List<NodeUnderTest> nodes =
-        format(3, network, security.nodeConfigs() + more, Installation.get(), security);
+        format(count, network, security.nodeConfigs() + more, Installation.get(), security);
     nodes.forEach(node -> node.addJvmOptions(compilerOptions()));
     return startFormatted(nodes, network, security);
   }
@@ -330,7 +331,7 @@ public final class NodeCluster implements AutoCloseable {
   }
 
   /** Waits until every replica is in sync, including those of internal topics. */
-  void awaitAllInSync() throws Exception {
+  public void awaitAllInSync() throws Exception {
     await(
         "full ISRs",
         () -> {
@@ -342,7 +343,7 @@ public final class NodeCluster implements AutoCloseable {
   }
 
   /** Writes one record with {@code acks=all}. */
-  void produce(String topic, String value) throws Exception {
+  public void produce(String topic, String value) throws Exception {
     try (var producer =
         new KafkaProducer<>(
             new HashMap<String, Object>(connection(TestSecurity.ADMIN)),

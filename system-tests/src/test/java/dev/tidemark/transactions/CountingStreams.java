@@ -13,8 +13,8 @@ import org.apache.kafka.streams.kstream.Grouped;
 import org.apache.kafka.streams.kstream.Produced;
 
 /**
- * A Kafka Streams application with {@code exactly_once_v2}. It counts records by key through a
- * repartition topic and a state store, and writes {@code KEY=COUNT} for every update.
+ * A Kafka Streams application with {@code exactly_once_v2} by default. It counts records by key
+ * through a repartition topic and a state store, and writes {@code KEY=COUNT} for every update.
  */
 public final class CountingStreams implements AutoCloseable {
   private final KafkaStreams streams;
@@ -31,7 +31,7 @@ public final class CountingStreams implements AutoCloseable {
     Properties config = new Properties();
     config.putAll(client);
     config.put("application.id", target);
-    config.put("processing.guarantee", "exactly_once_v2");
+    config.putIfAbsent("processing.guarantee", "exactly_once_v2");
     config.put("statestore.cache.max.bytes", 0);
     config.put("state.dir", stateDirectory.toString());
     streams = new KafkaStreams(topology.build(), config);

@@ -1,4 +1,4 @@
-package dev.tidemark.differential;
+package dev.tidemark.migration;
 
 import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -40,6 +40,7 @@ final class MigratingClients implements AutoCloseable {
 
   private final TestSecurity security;
   private final Path directory;
+  private final KafkaRelease source;
   private final AtomicInteger acknowledged = new AtomicInteger();
   private final List<Kcat> printers = new ArrayList<>();
   private @Nullable KafkaProducer<String, String> producer;
@@ -47,7 +48,8 @@ final class MigratingClients implements AutoCloseable {
   private @Nullable CountingStreams streams;
   private volatile boolean isFenced;
 
-  MigratingClients(TestSecurity security, Path directory) {
+  MigratingClients(TestSecurity security, Path directory, KafkaRelease source) {
+    this.source = source;
     this.security = security;
     this.directory = directory;
   }
@@ -102,6 +104,11 @@ final class MigratingClients implements AutoCloseable {
     configs.put("session.timeout.ms", 4_000);
     configs.put("heartbeat.interval.ms", 500);
     configs.put("commit.interval.ms", 500); // leaves CPU time for the brokers
+    if (!source.hasExactlyOnceV2()) {
+      configs.put("processing.guarantee", "at_least_once");
+      configs.put("session.timeout.ms", 10_000); // a lost session would repeat counts
+      configs.put("replication.factor", 1); // such a broker has no default for CreateTopics
+    }
     streams =
         new CountingStreams(configs, INPUT, OUTPUT, Files.createTempDirectory(directory, "state"));
   }

@@ -1,0 +1,5 @@
+/** Moves applications from releases of Apache Kafka to Tidemark, as docs/migrate.md describes. */
+@NullMarked
+package dev.tidemark.migration;
+
+import org.jspecify.annotations.NullMarked;
