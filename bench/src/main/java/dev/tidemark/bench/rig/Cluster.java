@@ -275,7 +275,7 @@ public final class Cluster implements AutoCloseable {
     return id % size() + 1;
   }
 
-  Endpoint endpoint(int id) {
+  public Endpoint endpoint(int id) {
     return new Endpoint(node(id).clientPort(), tls);
   }
 

@@ -110,7 +110,7 @@ public record Kafka(String classPath, Path logConfig) implements Product {
     return java(flags, "kafka.Kafka", config.toString());
   }
 
-  private List<String> java(List<String> flags, String... main) {
+  List<String> java(List<String> flags, String... main) {
     return Stream.of(List.of(Rig.jdkTool("java"), "-cp", classPath), flags, List.of(main))
         .flatMap(List::stream)
         .toList();

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 
 /** A broker implementation that the rig can run. */
-public sealed interface Product permits Tidemark, Kafka {
+public sealed interface Product permits Tidemark, Kafka, ZooKeeperKafka {
   /** Returns the version and whatever else a reader needs to repeat the run. */
   String description();
 

@@ -33,6 +33,7 @@ public record Topics(Cluster cluster) {
   public static final String PREFIX = "bench-";
 
   private static final int METADATA_VERSION = 9;
+  private static final int TOPICS_PER_REQUEST = 100;
   private static final AtomicInteger NUMBERS = new AtomicInteger();
   private static final Batch ONE_RECORD = Batch.of(1, 100, "none");
 
@@ -64,6 +65,22 @@ public record Topics(Cluster cluster) {
     String name = PREFIX + NUMBERS.incrementAndGet();
     cluster.admin().createTopics(List.of(new NewTopic(name, replicas).configs(config))).all().get();
     return new Topic(name, leaders);
+  }
+
+  /** Creates topics of one partition, and writes a record to each. */
+  public Set<TopicPartition> createMany(int count) throws Exception {
+    Set<TopicPartition> partitions = new HashSet<>();
+    while (partitions.size() < count) {
+      List<NewTopic> topics =
+          Stream.generate(
+                  () -> new NewTopic(PREFIX + NUMBERS.incrementAndGet(), 1, (short) cluster.size()))
+              .limit(Math.min(TOPICS_PER_REQUEST, count - partitions.size()))
+              .toList();
+      cluster.admin().createTopics(topics).all().get();
+      topics.forEach(topic -> partitions.add(new TopicPartition(topic.name(), 0)));
+    }
+    writeToEach(partitions, 1, 0);
+    return partitions;
   }
 
   public void delete(Topic topic) throws Exception {

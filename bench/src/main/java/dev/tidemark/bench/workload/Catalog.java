@@ -57,7 +57,8 @@ public final class Catalog {
           new Rejoin(),
           new CompactedJoin(),
           new Repairs(),
-          new Mirroring());
+          new Mirroring(),
+          new Migration());
 
   /** The workloads that run if none is named. Their figures are in docs/performance.md. */
   public static final Set<String> DEFAULT =
