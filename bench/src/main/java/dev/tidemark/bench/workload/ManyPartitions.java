@@ -24,7 +24,7 @@ final class ManyPartitions extends Workload {
         null,
         String.format(
             Locale.ROOT,
-            "Three new nodes with %,d partitions, created %,d at a time. After 10 s of idling, a"
+            "Three new nodes with %,d partitions, created %,d at a time. After 90 s of idling, a"
                 + " node that is not the active controller gets `kill -9` and is restarted.",
             count,
             PARTITIONS_PER_TOPIC));
@@ -45,7 +45,8 @@ final class ManyPartitions extends Workload {
     }
     trial.record("Create them and write a record to each, s", Trial.secondsSince(startNs));
     trial.rig.run("sync");
-    trial.observe(cluster, 5);
+    // Replicas compare new records within a minute, which would overlap later steps by chance.
+    trial.record("CPU of the next 85 s, s", trial.observe(cluster, 85).cpuSeconds());
     Usage idle = trial.observe(cluster, 5);
     trial.record("Idle RSS, MB", idle.rssBytes() / 1e6);
     trial.record("Idle CPU, % of a core", idle.percentOfCore());
