@@ -38,4 +38,11 @@ class MirrorConfigsTest {
     assertThat(MirrorConfigs.leftBehind(original, topic(1, Map.of("segment.ms", "5"))))
         .containsExactly("min.insync.replicas=3", "segment.bytes=100", "segment.ms=600000");
   }
+
+  @Test
+  void theMessageFormatIsNeitherCopiedNorListed() {
+    var original = topic(1, Map.of("message.format.version", "0.11.0"));
+    assertThat(MirrorConfigs.copied(original, null)).isEmpty();
+    assertThat(MirrorConfigs.leftBehind(original, null)).isEmpty();
+  }
 }
