@@ -83,6 +83,17 @@ final class LeftBehind {
                   : " is not copied; set it here if it is needed"),
           () -> config.getValue().stream().filter(topics::contains).toList());
     }
+    plan.rejectedConfigs()
+        .forEach(
+            (topic, reason) -> {
+              if (topics.contains(topic)) {
+                left.items.add(
+                    new Item(
+                        "configs",
+                        List.of(topic),
+                        "its latest changes are rejected here (%s)".formatted(reason)));
+              }
+            });
     left.add("groups", "not matched by --groups", () -> left.groups(link, topics));
     left.add(
         "share-groups",

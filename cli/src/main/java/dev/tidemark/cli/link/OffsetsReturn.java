@@ -6,14 +6,18 @@ import static dev.tidemark.server.link.GroupOffsets.offsetOf;
 
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.link.MirrorStatus;
+import dev.tidemark.link.OffsetSync;
 import dev.tidemark.metadata.LinkConfig;
+import dev.tidemark.server.diagnosis.Phrases;
 import dev.tidemark.server.link.LeaderReports;
 import dev.tidemark.server.link.OffsetLedger;
 import dev.tidemark.server.link.TopicFacts;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 
 /**
  * Takes the offsets of groups that have read mirrors back to the source. A copy holds no news, and
@@ -34,14 +38,6 @@ final class OffsetsReturn {
     OffsetLedger earlier = new OffsetLedger(local.offsets(), link.name());
     var own = local.offsets().read(groups, topics, false);
     OffsetLedger ledger = new OffsetLedger(local.offsets(), link.name());
-    LeaderReports reports = local.reports(mirrors);
-    // The offsets of a mirror that has diverged name other records at the source.
-    own.keySet()
-        .removeIf(
-            key ->
-                Optional.ofNullable(reports.mirror(key.partition()))
-                    .map(MirrorStatus::hasStopped)
-                    .orElse(true));
     var committed =
         filter(
             own,
@@ -64,6 +60,7 @@ final class OffsetsReturn {
           "The group %s has not advanced here, and the source has deleted or expired its offsets. Set them there if it is to go on."
               .formatted(group));
     }
+    leaveOutUnverified(due, local.reports(mirrors), changes);
     var agreed = filter(committed, key -> offsetOf(theirs, key) == offsetOf(own, key));
     SyncOffsetsCommand.commit(
         groupsOf(due),
@@ -78,5 +75,26 @@ final class OffsetsReturn {
       ledger.record(agreed);
     }
     TopicsCommand.noteFailures(ledger, changes);
+  }
+
+  /** The offsets of a mirror that has diverged name other records at the source. */
+  private static void leaveOutUnverified(
+      Map<OffsetSync.Key, OffsetAndMetadata> due, LeaderReports reports, Changes changes) {
+    var left =
+        filter(
+            due,
+            key ->
+                Optional.ofNullable(reports.mirror(key.partition()))
+                    .map(MirrorStatus::hasStopped)
+                    .orElse(true));
+    if (!left.isEmpty()) {
+      due.keySet().removeAll(left.keySet());
+      changes.difference(
+          "the offsets of the group %s did not go back, since %s has no leader here or has stopped; run the command again once it copies, or set them at the source"
+              .formatted(
+                  Phrases.firstAndCount(List.copyOf(groupsOf(left))),
+                  Phrases.firstAndCount(
+                      left.keySet().stream().map(OffsetSync.Key::partition).distinct().toList())));
+    }
   }
 }

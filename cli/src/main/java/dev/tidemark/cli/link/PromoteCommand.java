@@ -117,6 +117,7 @@ final class PromoteCommand extends TopicsCommand {
       Changes changes)
       throws CommandException, IOException, InterruptedException {
     PromotionChecks.requireNotTakenOver(other, topics);
+    List<TopicFacts> promoted = topics.stream().filter(topic -> !topic.link().isMirror()).toList();
     TopicSync plan = TopicSync.plan(link, other.admin(), local.admin());
     if (named.isEmpty()) {
       requireAllMirrored(plan);
@@ -129,7 +130,7 @@ final class PromoteCommand extends TopicsCommand {
       var left = LeftBehind.find(link, local, other, plan, Set.copyOf(Site.namesOf(mirrors)));
       results.put("leftBehind", left);
       left.forEach(item -> changes.note(item.sentence()));
-      requireReady(link, local, other, originals, offsets);
+      requireReady(link, local, other, originals, promoted, offsets);
       if (!changes.isDryRun()) {
         plan.copyConfigs(); // a large link's sync may not have seen the latest
       }
@@ -141,12 +142,7 @@ final class PromoteCommand extends TopicsCommand {
     }
     if (!sourceStopped) {
       // After a forced promotion, or after another run has given up and lifted the fence.
-      fenceTheRest(
-          other,
-          changes.isDryRun()
-              ? topics.stream().filter(topic -> !topic.link().isMirror()).toList()
-              : topics,
-          changes);
+      fenceTheRest(other, changes.isDryRun() ? promoted : topics, changes);
     }
     if (!changes.isDryRun() && !topics.isEmpty()) {
       try {
@@ -185,12 +181,19 @@ final class PromoteCommand extends TopicsCommand {
 
   /** Finds what would fail the promotion, while the source still takes writes. */
   private void requireReady(
-      LinkConfig link, Site local, Site other, List<TopicFacts> originals, PromotionOffsets offsets)
+      LinkConfig link,
+      Site local,
+      Site other,
+      List<TopicFacts> originals,
+      List<TopicFacts> promoted,
+      PromotionOffsets offsets)
       throws CommandException, InterruptedException {
     try {
       if (!sourceStopped) {
         PromotionChecks.requireNoFetchIfPaused(link, local, other, originals);
-        new SourceFence(other).requirePossible(originals);
+        SourceFence fence = new SourceFence(other);
+        fence.requirePossible(originals);
+        fence.requirePossible(SourceFence.originals(other, promoted));
       }
       local.validateState(originals, TopicLink.State.WRITABLE);
       var current = requireIdleGroups(other, link.groups(), originals, allowActiveGroups);

@@ -21,7 +21,7 @@ final class PromotionChecks {
     for (TopicFacts topic : promoted) {
       if (topic.link().state() == TopicLink.State.FENCED) {
         throw CommandException.failed(
-            "%s is fenced here, so another cluster has taken it over; see 'tidemark link reverse --help'"
+            "%s is fenced here, so another cluster has taken it over; name the other topics to promote them, or see 'tidemark link reverse --help'"
                 .formatted(topic.name()));
       }
     }

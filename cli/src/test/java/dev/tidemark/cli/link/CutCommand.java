@@ -10,9 +10,16 @@ import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.DescribeConfigsResult;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
@@ -49,11 +56,18 @@ final class CutCommand {
   record Outcome(boolean succeeded, Map<String, Object> results, String text) {}
 
   private final Cut cut;
+  private final List<ConfigEntry> sourceConfigs = new ArrayList<>();
   private int writesBeforeCut;
 
   CutCommand(Cut cut, int writesBeforeCut) {
     this.cut = cut;
     this.writesBeforeCut = writesBeforeCut;
+  }
+
+  /** Gives the topics of a source that poses as Kafka a config that Tidemark would reject. */
+  CutCommand withSourceConfig(String key, String value) {
+    sourceConfigs.add(new ConfigEntry(key, value));
+    return this;
   }
 
   /**
@@ -106,13 +120,30 @@ final class CutCommand {
             Proxy.newProxyInstance(
                 Admin.class.getClassLoader(),
                 new Class<?>[] {Admin.class},
-                (proxy, method, args) -> call(node.admin, method, args));
+                (proxy, method, args) -> {
+                  Object result = call(node.admin, method, args);
+                  return isKafka && result instanceof DescribeConfigsResult configs
+                      ? withSourceConfigs(configs)
+                      : result;
+                });
     HostPort address = HostPort.parse(node.servers);
     return new Site(
         side,
         admin,
         new ClusterCalls(
             isKafka ? new WithoutFeatures() : Caller.PLAINTEXT, address.host(), address.port()));
+  }
+
+  private DescribeConfigsResult withSourceConfigs(DescribeConfigsResult result) {
+    var configs = new HashMap<>(result.values());
+    configs.replaceAll(
+        (resource, future) ->
+            future.thenApply(
+                config ->
+                    new Config(
+                        Stream.concat(config.entries().stream(), sourceConfigs.stream())
+                            .toList())));
+    return new DescribeConfigsResult(configs) {};
   }
 
   private Object call(Admin admin, Method method, Object[] args) throws Exception {

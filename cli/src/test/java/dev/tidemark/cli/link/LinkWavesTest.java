@@ -1,6 +1,7 @@
 package dev.tidemark.cli.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.cli.common.ExitCodes;
 import dev.tidemark.link.OffsetSync;
@@ -14,11 +15,13 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -303,6 +306,117 @@ class LinkWavesTest {
         .requireRejected(ExitCodes.FAILURE, "promoted at the source since");
     next.run("link fence u", old).requireSuccess();
     old.produce("u1", "d").requireSuccess();
+  }
+
+  @Test
+  void aGroupThatStartsOverFollowsAmongHundredsOfBusyOnes() throws Exception {
+    for (LinkedNode site : List.of(old, next)) {
+      site.create("v1", Map.of());
+    }
+    List<String> busy = IntStream.range(0, 300).mapToObj(index -> "v" + index).toList();
+    commitAndCopy(List.of("v"), 9);
+    commitAndCopy(busy, 1);
+    commitAndCopy(busy, 2);
+    commitAndCopy(List.of("v"), 1);
+    assertThat(next.committed("v", "v1")).isEqualTo(1);
+  }
+
+  /** Runs a pass in which the source lists only these groups. */
+  private static void commitAndCopy(List<String> groups, long offset) throws Exception {
+    TopicPartition partition = new TopicPartition("v1", 0);
+    Map<OffsetSync.Key, OffsetAndMetadata> offsets = new HashMap<>();
+    groups.forEach(
+        group -> offsets.put(new OffsetSync.Key(group, partition), new OffsetAndMetadata(offset)));
+    OffsetSites sites = next.offsetsFrom(old.admin);
+    GroupOffsets.requireNone(sites.source().commit(offsets));
+    pass("v", partition, offsets);
+  }
+
+  private static void pass(
+      String link, TopicPartition partition, Map<OffsetSync.Key, OffsetAndMetadata> offsets)
+      throws Exception {
+    OffsetSync rules = new OffsetSync();
+    rules.onRead(offsets, 0);
+    var config = new LinkConfig(link, "", partition.topic(), ".*", -1, 200, 1);
+    new OffsetChanges(config, next.offsetsFrom(old.admin), rules, Set.of(partition), Set.of())
+        .apply();
+  }
+
+  @Test
+  void aGroupWhoseCommitsKeepFailingDoesNotFillTheLedger() throws Exception {
+    for (LinkedNode site : List.of(old, next)) {
+      site.create("w1", Map.of());
+    }
+    old.commit("w", "w1", 10);
+    var key = new OffsetSync.Key("w", new TopicPartition("w1", 0));
+    for (int offset = 0; offset < 10; offset++) {
+      pass("w", key.partition(), Map.of(key, new OffsetAndMetadata(offset, "x".repeat(5_000))));
+    }
+    var ledger = new OffsetLedger(new GroupOffsets(next.admin, "here"), "w");
+    assertThat(IntStream.range(0, 10).filter(offset -> ledger.isCopy(key, offset)))
+        .hasSizeLessThan(5);
+  }
+
+  @Test
+  void anOffsetThatCannotGoBackIsADifference() throws Exception {
+    // Like a mirror without a leader, an ordinary topic reports no mirror status.
+    for (LinkedNode site : List.of(old, next)) {
+      site.create("x1", Map.of());
+    }
+    old.commit("x", "x1", 1);
+    next.commit("x", "x1", 2);
+    Changes changes = new Changes(false, false);
+    Site local = new Site("here", next.admin, next.offsetsFrom(old.admin).calls());
+    OffsetsReturn.run(
+        new LinkConfig("x", "", "x1", "x", -1, 200, 1),
+        local,
+        new Site("the source", old.admin, null),
+        List.copyOf(local.topics(List.of("x1")).values()),
+        changes);
+    assertThatThrownBy(changes::requireNoDifference).hasMessageContaining("x1-0");
+    assertThat(old.committed("x", "x1")).isEqualTo(1);
+  }
+
+  @Test
+  void anEarlierWaveThatCannotBeFencedStopsAPromotionBeforeItsFence() throws Exception {
+    mirror("y", "y1.rate", "y2");
+    next.run("link promote y y1.rate --force").requireSuccess();
+    old.admin
+        .createAcls(
+            List.of(
+                new AclBinding(
+                    SourceFence.aclOf("y2").pattern(),
+                    new AccessControlEntry(
+                        "User:*", "*", AclOperation.READ, AclPermissionType.ALLOW))))
+        .all()
+        .get();
+    assertThat(new CutCommand(CutCommand.Cut.NONE, 0).run("promote y", next, old, true).text())
+        .contains("y1.rate has no ACL", "fenced and promoted nothing");
+  }
+
+  @Test
+  void aCopyBackRejectsAnOldMessageFormatBeforeItsFence() throws Exception {
+    mirror("z", "z1");
+    next.run("link promote z --force").requireSuccess();
+    next.produce("z1", "d").requireSuccess();
+    var command =
+        new CutCommand(CutCommand.Cut.NONE, 0)
+            .withSourceConfig("message.format.version", "0.10.2-IV0");
+    assertThat(command.run("copy-back z", next, old, true).text())
+        .contains("raise its message.format.version");
+    next.produce("z1", "e").requireSuccess();
+  }
+
+  @Test
+  void aPromotionNamesConfigsThatThisClusterRejects() throws Exception {
+    mirror("i", "i1");
+    var command =
+        new CutCommand(CutCommand.Cut.NONE, 0).withSourceConfig("compression.type", "brotli");
+    for (String option : List.of(" --dry-run", "")) {
+      var outcome = command.run("promote i --source-stopped" + option, next, old, true);
+      assertThat(outcome.text()).startsWith("ok");
+      assertThat(outcome.results().get("leftBehind").toString()).contains("i1", "brotli");
+    }
   }
 
   @Test

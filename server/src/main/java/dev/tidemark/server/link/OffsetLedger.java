@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -38,6 +39,9 @@ public final class OffsetLedger {
 
   /** Fits the default of {@code offset.metadata.max.bytes}. */
   private static final int MAX_FINGERPRINTS = 4096 / FINGERPRINT_CHARS;
+
+  /** Each failed commit leaves its announcement behind. */
+  private static final int MAX_FINGERPRINTS_PER_GROUP = 4;
 
   /** Keeps a commit below the size limit of a batch. */
   private static final int MAX_PARTITIONS_PER_COMMIT = 200;
@@ -89,7 +93,10 @@ public final class OffsetLedger {
         .contains(fingerprint(key.group(), offset));
   }
 
-  /** Call before committing copies, so that none passes for a consumer's commit after a crash. */
+  /**
+   * Call before committing copies, so that none passes for a consumer's commit after a crash. Takes
+   * only free space, since it must not evict the fingerprint of an existing copy.
+   */
   void announce(Map<OffsetSync.Key, OffsetAndMetadata> copies) throws InterruptedException {
     store(copies, false);
   }
@@ -103,10 +110,14 @@ public final class OffsetLedger {
   private boolean add(OffsetSync.Key key, long offset, boolean replaces) {
     String added = fingerprint(key.group(), offset);
     Set<String> known = fingerprints.computeIfAbsent(key.partition(), any -> new LinkedHashSet<>());
-    boolean hasRemoved =
-        replaces
-            && known.removeIf(
-                one -> one.regionMatches(0, added, 0, GROUP_CHARS) && !one.equals(added));
+    Predicate<String> isEarlier =
+        one -> one.regionMatches(0, added, 0, GROUP_CHARS) && !one.equals(added);
+    if (!replaces) {
+      return known.size() < MAX_FINGERPRINTS
+          && known.stream().filter(isEarlier).count() < MAX_FINGERPRINTS_PER_GROUP
+          && known.add(added);
+    }
+    boolean hasRemoved = known.removeIf(isEarlier);
     return known.add(added) || hasRemoved;
   }
 

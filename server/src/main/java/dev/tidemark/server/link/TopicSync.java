@@ -17,11 +17,14 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.AlterConfigsOptions;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.jspecify.annotations.Nullable;
 
@@ -206,6 +209,27 @@ public final class TopicSync {
   /** The explicit configs that do not follow, as key=value, with their topics. */
   public SortedMap<String, List<String>> configsLeftBehind() {
     return configsLeftBehind;
+  }
+
+  /** The mirrors whose pending config changes are invalid here, with the reasons. */
+  public SortedMap<String, String> rejectedConfigs() throws InterruptedException {
+    SortedMap<String, String> rejected = new TreeMap<>();
+    if (alterations.isEmpty()) {
+      return rejected;
+    }
+    var options = new AlterConfigsOptions().validateOnly(true);
+    for (var change : local.incrementalAlterConfigs(alterations, options).values().entrySet()) {
+      try {
+        await("copy the changed configs", change.getValue());
+      } catch (IOException e) {
+        // A right that only the caller lacks does not keep the link from copying them.
+        if (e.getCause() instanceof InvalidConfigurationException
+            && !(e.getCause() instanceof AuthorizationException)) {
+          rejected.put(change.getKey().name(), String.valueOf(e.getCause().getMessage()));
+        }
+      }
+    }
+    return rejected;
   }
 
   /** The topics that {@link #apply} creates. */
