@@ -139,4 +139,24 @@ class StuckMirrorsTest {
     next.run("link alter slow --rate unlimited").requireSuccess();
     Await.until("the owner", () -> next.committed("slow_app", "slow_in") == 1);
   }
+
+  @Test
+  void offsetsHaveAnAgeWithoutTheRightToTheLedger() throws Exception {
+    var ledger =
+        new ResourcePattern(ResourceType.GROUP, "__tidemark-link-back", PatternType.LITERAL);
+    var denial = new AccessControlEntry("User:*", "*", AclOperation.ALL, AclPermissionType.DENY);
+    old.admin.createAcls(List.of(new AclBinding(ledger, denial))).all().get();
+    next.create("back", Map.of());
+    next.commit("back", "back", 0);
+    old.writeLinkFile("back", next);
+    old.run("link create back --topics back --groups back --sync-interval 1s", next)
+        .requireSuccess();
+    Await.until("the offset", () -> old.committed("back", "back") == 0);
+    Await.until(
+        "the age and the problem",
+        () -> {
+          String text = old.run("link describe back").out();
+          return text.contains("Group offsets: as of") && text.contains(ledger.name());
+        });
+  }
 }

@@ -204,15 +204,17 @@ final class LinkSync {
     }
     OffsetChanges offsets = due.changes();
     List<IOException> failures = new ArrayList<>();
+    boolean areCommitted = true;
     if (offsets != null) {
       offsets.apply();
       offsets.ledger().retain(mirrors.stream().map(TopicFacts::name).collect(Collectors.toSet()));
       failures.addAll(offsets.failures().values());
-      failures.addAll(offsets.ledger().failures());
       failures.removeIf(GroupOffsets::isActive); // its members have just joined
+      areCommitted = failures.isEmpty();
+      failures.addAll(offsets.ledger().failures());
     }
     commitProblems = failures.stream().map(one -> String.valueOf(one.getMessage())).toList();
-    if (failures.isEmpty() && copy.delays().isEmpty() && !due.isPartial()) {
+    if (areCommitted && copy.delays().isEmpty() && !due.isPartial()) {
       offsetsReadAtMs =
           rules.offsets().isEmpty() ? -1 : Math.max(offsetsReadAtMs, due.readAtMs() - startedAtMs);
     }
