@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.tidemark.link.OffsetSync;
 import dev.tidemark.server.link.GroupOffsets;
 import dev.tidemark.server.link.LeaderReports;
+import dev.tidemark.server.link.TopicFacts;
 import dev.tidemark.server.tls.TlsErrors;
 import java.io.IOException;
 import java.time.Duration;
@@ -40,6 +41,8 @@ import org.jspecify.annotations.Nullable;
  * own. So a run after a crash repeats no record for {@code read_committed} consumers.
  */
 final class BackCopier implements AutoCloseable {
+  static final String BEGUN = ":begun";
+
   private static final Duration POLL = Duration.ofMillis(200);
   private static final long CHUNK_BYTES = 8 << 20;
   private static final int RECORD_OVERHEAD_BYTES = 200;
@@ -66,11 +69,15 @@ final class BackCopier implements AutoCloseable {
    */
   record Range(
       long sharedEndOffset, long startOffset, long endOffset, String promotion, boolean wasFenced) {
+    static String promotionOf(TopicFacts topic) {
+      return topic.id() + ":" + topic.link().firstEpoch();
+    }
+
     /**
      * Stands in for {@link #promotion} in the progress until the groups have their first offsets.
      */
     String begun() {
-      return promotion + ":begun";
+      return promotion + BEGUN;
     }
   }
 

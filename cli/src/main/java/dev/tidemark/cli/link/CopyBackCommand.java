@@ -154,7 +154,7 @@ final class CopyBackCommand extends TopicsCommand {
                 sharedEnd,
                 Math.max(sharedEnd, leader.logStartOffset()),
                 leader.logEndOffset(),
-                topic.id() + ":" + topic.link().firstEpoch(),
+                BackCopier.Range.promotionOf(topic),
                 topic.link().state() == TopicLink.State.FENCED));
       }
     }

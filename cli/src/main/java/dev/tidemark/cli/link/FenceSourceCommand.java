@@ -1,6 +1,5 @@
 package dev.tidemark.cli.link;
 
-
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.protocol.TopicLink;
@@ -24,13 +23,11 @@ abstract class FenceSourceCommand extends TopicsCommand {
     LinkConfig link = local.link(name);
     List<TopicFacts> topics = selected(local);
     source.connect(
-        link,
-        other ->
-            change(new SourceFence(other), topics, SourceFence.originals(other, topics), changes));
+        link, other -> change(local, other, topics, SourceFence.originals(other, topics), changes));
   }
 
   abstract void change(
-      SourceFence fence, List<TopicFacts> topics, List<TopicFacts> originals, Changes changes)
+      Site local, Site other, List<TopicFacts> topics, List<TopicFacts> originals, Changes changes)
       throws CommandException, IOException, InterruptedException;
 
   @Command(
@@ -40,7 +37,11 @@ abstract class FenceSourceCommand extends TopicsCommand {
   static final class Fence extends FenceSourceCommand {
     @Override
     void change(
-        SourceFence fence, List<TopicFacts> topics, List<TopicFacts> originals, Changes changes)
+        Site local,
+        Site other,
+        List<TopicFacts> topics,
+        List<TopicFacts> originals,
+        Changes changes)
         throws CommandException, IOException, InterruptedException {
       List<TopicFacts> wanted = new ArrayList<>(originals);
       List<TopicFacts> mirrors = topics.stream().filter(one -> one.link().isMirror()).toList();
@@ -58,12 +59,30 @@ abstract class FenceSourceCommand extends TopicsCommand {
         changes.note(
             "Promoted at the source since, and so not fenced: %s.".formatted(list(movedBack)));
       }
+      List<TopicFacts> copiedBack = named.isEmpty() ? copiedBack(local, other, topics) : List.of();
+      if (!copiedBack.isEmpty() && copiedBack.size() < topics.size()) {
+        Set<String> names = Set.copyOf(Site.namesOf(copiedBack));
+        wanted.removeIf(one -> names.contains(one.name()));
+        changes.note(
+            "Copied back, and so not fenced: %s. Name them to fence them."
+                .formatted(list(copiedBack)));
+      }
       if (!wanted.isEmpty()) {
+        SourceFence fence = new SourceFence(other);
         fence.requirePossible(wanted);
         changes.make(
             "fence %s at the source".formatted(list(wanted)),
             () -> fence.raise(wanted, new Polling(timeout)));
       }
+    }
+
+    private List<TopicFacts> copiedBack(Site local, Site other, List<TopicFacts> topics)
+        throws IOException, InterruptedException {
+      List<TopicFacts> fenced =
+          topics.stream().filter(one -> one.link().state() == TopicLink.State.FENCED).toList();
+      return fenced.isEmpty() || other.calls().isTidemark()
+          ? List.of()
+          : new CopyBackChecks(name, local, other, fenced).finished();
     }
   }
 
@@ -74,8 +93,13 @@ abstract class FenceSourceCommand extends TopicsCommand {
   static final class Unfence extends FenceSourceCommand {
     @Override
     void change(
-        SourceFence fence, List<TopicFacts> topics, List<TopicFacts> originals, Changes changes)
+        Site local,
+        Site other,
+        List<TopicFacts> topics,
+        List<TopicFacts> originals,
+        Changes changes)
         throws CommandException, IOException, InterruptedException {
+      SourceFence fence = new SourceFence(other);
       List<TopicFacts> fenced = fence.fenced(originals);
       for (TopicFacts topic : topics) {
         if (topic.link().state() == TopicLink.State.WRITABLE

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AccessControlEntryFilter;
@@ -25,6 +26,7 @@ import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.errors.SecurityDisabledException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
 import org.apache.kafka.common.requests.DescribeAclsRequest;
 import org.apache.kafka.common.requests.DescribeAclsResponse;
@@ -97,6 +99,7 @@ final class SourceFence {
   void requirePossible(List<TopicFacts> originals)
       throws CommandException, IOException, InterruptedException {
     if (isTidemark) {
+      source.validateState(originals, TopicLink.State.FENCED);
       return;
     }
     Collection<AclBinding> acls = acls();
@@ -104,6 +107,7 @@ final class SourceFence {
       throw CommandException.failed(
           "the source has no authorizer, so it cannot be fenced; stop its producers, and promote with --source-stopped");
     }
+    requireAlterRight();
     for (TopicFacts topic : originals) {
       var matching = new ResourcePatternFilter(ResourceType.TOPIC, topic.name(), PatternType.MATCH);
       if (acls.stream().noneMatch(acl -> matching.matches(acl.pattern()))) {
@@ -111,6 +115,27 @@ final class SourceFence {
             "%s has no ACL at the source, so a fence would lock out its readers, the link among them; grant them Read there first: kafka-acls.sh --add --allow-principal USER --operation Read --operation DescribeConfigs --topic %s"
                 .formatted(topic.name(), topic.name()));
       }
+    }
+  }
+
+  /** CreateAcls has no dry run. A source that reports no rights at all is not judged. */
+  private void requireAlterRight() throws CommandException, IOException, InterruptedException {
+    var options = new DescribeClusterOptions().includeAuthorizedOperations(true);
+    Set<AclOperation> rights;
+    try {
+      rights =
+          await(
+              "reach " + source.side(),
+              source.admin().describeCluster(options).authorizedOperations());
+    } catch (IOException e) {
+      if (e.getCause() instanceof UnsupportedVersionException) {
+        return;
+      }
+      throw e;
+    }
+    if (rights != null && !rights.isEmpty() && !rights.contains(AclOperation.ALTER)) {
+      throw CommandException.failed(
+          "fencing needs Alter on the source's cluster; grant it to the user of --source-command-config");
     }
   }
 

@@ -591,4 +591,65 @@ class LinkWavesTest {
               return method.invoke(admin, args);
             });
   }
+
+  @Test
+  void aFenceWithoutNamesSparesATopicThatWasCopiedBack() throws Exception {
+    mirror("0", "0back", "0cut", "0stays");
+    next.run("link promote 0 --force").requireSuccess();
+    for (int writes = 0; !next.run("link describe 0").out().contains("fenced"); writes++) {
+      new CutCommand(CutCommand.Cut.KILLED_AFTER, writes).run("copy-back 0 0cut", next, old, true);
+    }
+    var everyone =
+        new AccessControlEntry("User:*", "*", AclOperation.READ, AclPermissionType.ALLOW);
+    var topics = new ResourcePattern(ResourceType.TOPIC, "0", PatternType.PREFIXED);
+    old.admin.createAcls(List.of(new AclBinding(topics, everyone))).all().get();
+    var command = new CutCommand(CutCommand.Cut.NONE, 0);
+    assertThat(command.run("copy-back 0 0back", next, old, true).text()).startsWith("ok");
+
+    assertThat(command.run("fence 0", next, old, true).text())
+        .contains("ok [fence 0cut, 0stays at");
+    assertThat(command.run("fence 0 0back", next, old, true).text()).contains("ok [fence 0back at");
+  }
+
+  @Test
+  void aDryRunFailsWithoutTheRightToFence(@TempDir Path files) throws Exception {
+    var source =
+        new LinkedNode(
+            files,
+            Map.of(
+                "authorizer.class.name",
+                "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                "allow.everyone.if.no.acl.found",
+                "true"));
+    try {
+      source.create("1t", Map.of());
+      var topic = new ResourcePattern(ResourceType.TOPIC, "1t", PatternType.LITERAL);
+      var cluster = new ResourcePattern(ResourceType.CLUSTER, "kafka-cluster", PatternType.LITERAL);
+      var all = new AccessControlEntry("User:*", "*", AclOperation.ALL, AclPermissionType.ALLOW);
+      var denial =
+          new AccessControlEntry("User:*", "*", AclOperation.ALTER, AclPermissionType.DENY);
+      source
+          .admin
+          .createAcls(
+              List.of(
+                  new AclBinding(topic, all),
+                  new AclBinding(cluster, all),
+                  new AclBinding(cluster, denial)))
+          .all()
+          .get();
+      next.writeLinkFile("1", source);
+      next.run("link create 1 --topics 1t", source).requireSuccess();
+      next.run("link describe 1 --wait 60s").requireSuccess();
+
+      for (boolean isKafka : List.of(true, false)) {
+        assertThat(
+                new CutCommand(CutCommand.Cut.NONE, 0)
+                    .run("promote 1 --dry-run", next, source, isKafka)
+                    .text())
+            .contains(isKafka ? "needs Alter" : "lacks a right", "fenced and promoted nothing");
+      }
+    } finally {
+      source.close();
+    }
+  }
 }
