@@ -9,11 +9,13 @@ import java.util.HashSet;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 
 /** Creation, idling, failover and restart with many partitions. */
 final class ManyPartitions extends Workload {
   private static final int PARTITIONS_PER_TOPIC = 2_000;
+  private static final int SETTLE_SECONDS = 5;
 
   private final int standardCount;
 
@@ -51,13 +53,25 @@ final class ManyPartitions extends Workload {
     trial.record("Idle RSS, MB", idle.rssBytes() / 1e6);
     trial.record("Idle CPU, % of a core", idle.percentOfCore());
 
+    failOver(trial, cluster, all);
+    for (int round = 1; round < trial.sizing.rounds(1); round++) {
+      cluster.admin().electLeaders(ElectionType.PREFERRED, null).partitions().get();
+      topics.writeToEach(all, 1, 0);
+      Trial.sleep(SETTLE_SECONDS);
+      failOver(trial, cluster, all);
+    }
+  }
+
+  private static void failOver(Trial trial, Cluster cluster, Set<TopicPartition> all)
+      throws Exception {
+    Topics topics = cluster.topics();
     int survivor = cluster.activeController();
     int victim = cluster.next(survivor);
     topics.awaitIsr(all, survivor, 3);
     Set<TopicPartition> led =
         Objects.requireNonNull(
             topics.byLeader(all, survivor).get(victim), "The node leads nothing");
-    startNs = System.nanoTime();
+    long startNs = System.nanoTime();
     cluster.kill(victim);
     topics.writeToEach(led, survivor, victim);
     trial.record(Rows.MANY_PARTITIONS_FAILOVER, Trial.secondsSince(startNs));
