@@ -3,12 +3,15 @@ package dev.tidemark.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.sim.fault.FaultKind;
+import dev.tidemark.sim.fault.FaultShape;
 import dev.tidemark.sim.load.Bystander;
 import dev.tidemark.virtual.OtherProcess;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -117,5 +120,25 @@ class SimulationTest {
   /** Prints the trace hash of a seed's run. */
   public static void main(String[] args) {
     System.out.println(hashOf(Long.parseLong(args[0])));
+  }
+
+  @Test
+  @Tag("nightly")
+  void shareGroupsKeepTheirGuaranteesThroughPowerOutages() {
+    var plan =
+        new Simulation.Plan(
+            Layout.DEFAULT,
+            20,
+            Map.of(FaultKind.POWER_LOSS_ALL, new FaultShape(12, 500)),
+            Set.of());
+    List<Simulation.Outcome> outcomes =
+        LongStream.range(SEED, SEED + Math.min(RUNS, 200))
+            .mapToObj(seed -> new Simulation(seed, plan, null))
+            .filter(Simulation::hasShareGroups)
+            .map(Simulation::run)
+            .toList();
+    assertThat(outcomes)
+        .isNotEmpty()
+        .allSatisfy(one -> assertThat(one.violations()).as("seed %d", one.seed()).isEmpty());
   }
 }

@@ -2,7 +2,11 @@ package dev.tidemark.sim.planted;
 
 import dev.tidemark.sim.Layout;
 import dev.tidemark.sim.Simulation;
+import dev.tidemark.sim.fault.FaultKind;
+import dev.tidemark.sim.fault.FaultShape;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.IntFunction;
 
 /** Runs simulations until one violates a guarantee. Loaded with the classes of a planted bug. */
@@ -17,6 +21,14 @@ public record PlantedRun(String topic, boolean comparesReplicas) implements IntF
       new Simulation.Plan(new Layout(3, true, 3, 200), 60);
 
   private static final int VOTERS_APART_EVERY = 4;
+
+  /**
+   * Under the usual mix of faults, a topic hardly ever loses records that a share group has
+   * finished.
+   */
+  private static final Simulation.Plan OUTAGES =
+      new Simulation.Plan(
+          Layout.DEFAULT, 20, Map.of(FaultKind.POWER_LOSS_ALL, new FaultShape(12, 500)), Set.of());
 
   /** Runs seeds 1 to {@code last} and describes the outcome. */
   @Override
@@ -35,6 +47,9 @@ public record PlantedRun(String topic, boolean comparesReplicas) implements IntF
           && !needsShareGroups
           && seed % VOTERS_APART_EVERY == 0) {
         violations = simulation(seed / VOTERS_APART_EVERY, VOTERS_APART).run().violations();
+      }
+      if (violations.isEmpty() && needsShareGroups) {
+        violations = simulation(seed, OUTAGES).run().violations();
       }
       // A run that merely throws proves nothing about the checkers, so the search goes on.
       if (!violations.isEmpty() && !violations.get(0).startsWith("an event failed")) {
