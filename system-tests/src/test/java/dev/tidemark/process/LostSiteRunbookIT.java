@@ -117,7 +117,7 @@ class LostSiteRunbookIT {
     page.run("link describe west");
 
     assertThat(values(east)).isEqualTo(values(west)).endsWith("west");
-    assertThat(committed(east)).isEqualTo(shared.size());
+    assertThat(committed(east)).isEqualTo(committed(west)).isEqualTo(2);
     List<String> tails = page.run("lost-tail list").lines().skip(1).toList();
     assertThat(tails).hasSize(1);
     String id = tails.get(0).split(" ", 2)[0];
