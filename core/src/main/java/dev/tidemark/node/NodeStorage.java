@@ -17,6 +17,7 @@ import dev.tidemark.maintenance.BrokerEpochWriter;
 import dev.tidemark.maintenance.CleanerPermit;
 import dev.tidemark.membership.LogDirStates;
 import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.repair.scrub.RepairMemory;
 import dev.tidemark.shard.Join;
 import dev.tidemark.shard.ShardPlacement.Share;
 import java.util.ArrayList;
@@ -46,6 +47,7 @@ final class NodeStorage {
   private final Shard first;
   private final LogDirectorySet directories;
   private final CleanerPermit cleanerPermit = new CleanerPermit();
+  private final RepairMemory repairMemory = new RepairMemory();
   private final BrokerEpochWriter epochWriter;
   private final AtomicReferenceArray<@Nullable ShardStorage> storages;
   private volatile @Nullable Prepared prepared;
@@ -171,6 +173,10 @@ final class NodeStorage {
 
   CleanerPermit cleanerPermit() {
     return cleanerPermit;
+  }
+
+  RepairMemory repairMemory() {
+    return repairMemory;
   }
 
   Prepared prepared() {

@@ -136,8 +136,9 @@ final class ShardStorage {
             peers.get(),
             new ReplicaPeers(nodeId, view, topicConfigs),
             comparer.reads(),
+            node.repairMemory(),
             config);
-    logs.setPatcher(new ClosedLogRepairs(shard, peers));
+    logs.setPatcher(new ClosedLogRepairs(shard, peers, node.repairMemory()));
     view.addListener(logs);
     view.addListener((delta, image) -> openIfCaughtUp());
     node.register(index, this);

@@ -1,6 +1,7 @@
 package dev.tidemark.repair.scrub;
 
 import dev.tidemark.env.Shard;
+import dev.tidemark.log.check.RangeScan;
 import dev.tidemark.log.common.LogId;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.partition.hosting.LogPatcher;
@@ -23,10 +24,12 @@ public final class ClosedLogRepairs implements LogPatcher {
   private final Shard shard;
   private final Supplier<PeerChecks> newPeer;
   private final LeaderSizes sizes;
+  private final RepairMemory memory;
   private final Map<LogDirectory, ArrayDeque<Runnable>> turns = new HashMap<>();
   private final Map<LogId, Integer> rangesFound = new HashMap<>();
 
-  public ClosedLogRepairs(Shard shard, Supplier<PeerChecks> newPeer) {
+  public ClosedLogRepairs(Shard shard, Supplier<PeerChecks> newPeer, RepairMemory memory) {
+    this.memory = memory;
     this.shard = shard;
     this.newPeer = newPeer;
     this.sizes = new LeaderSizes(shard.timers(), newPeer);
@@ -58,20 +61,32 @@ public final class ClosedLogRepairs implements LogPatcher {
     return rangesFound.merge(id, 1, Integer::sum) > MAX_RANGES_PER_LOG;
   }
 
-  /** Runs {@code step} once all earlier turns have ended, possibly immediately. */
+  /**
+   * Runs {@code step} once all earlier turns have ended and a part fits in memory, possibly
+   * immediately.
+   */
   void takeTurn(LogDirectory logDir, Runnable step) {
     ArrayDeque<Runnable> queue = turnsIn(logDir);
     queue.add(step);
     if (queue.size() == 1) {
+      startTurn(step);
+    }
+  }
+
+  private void startTurn(Runnable step) {
+    if (memory.tryAcquire(RangeScan.STEP_BYTES)) {
       step.run();
+    } else {
+      shard.timers().schedule(RepairMemory.RETRY_MS, () -> startTurn(step));
     }
   }
 
   void endTurn(LogDirectory logDir) {
     ArrayDeque<Runnable> queue = turnsIn(logDir);
     queue.remove();
+    memory.release(RangeScan.STEP_BYTES);
     if (!queue.isEmpty()) {
-      queue.element().run();
+      startTurn(queue.element());
     }
   }
 

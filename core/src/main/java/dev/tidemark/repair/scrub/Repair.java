@@ -30,7 +30,11 @@ final class Repair {
 
   /** The dependencies shared by all repairs. */
   record Context(
-      LocalChecks local, PeerChecks peers, ReplicaPeers replicas, ScrubThrottle throttle) {}
+      LocalChecks local,
+      PeerChecks peers,
+      ReplicaPeers replicas,
+      ScrubThrottle throttle,
+      RepairMemory memory) {}
 
   private final Context context;
   private final LocalChecks.Scanned found;
@@ -61,12 +65,19 @@ final class Repair {
 
   void start() {
     needsCopy = damage.bytes() > RangeScan.STEP_BYTES;
-    patchFrom(new ArrayDeque<>(needsCopy ? List.of() : context.replicas().all(id)));
+    if (needsCopy) {
+      considerCopy();
+    } else if (context.memory().tryAcquire(damage.bytes())) {
+      patchFrom(new ArrayDeque<>(context.replicas().all(id)));
+    } else {
+      context.throttle().afterMs(RepairMemory.RETRY_MS, this::start);
+    }
   }
 
   private void patchFrom(ArrayDeque<Integer> brokers) {
     Integer broker = brokers.poll();
     if (broker == null) {
+      context.memory().release(damage.bytes());
       considerCopy();
     } else {
       collect(broker, damage.startOffset(), new byte[0], () -> patchFrom(brokers));
@@ -126,9 +137,10 @@ final class Repair {
                 damage,
                 batches,
                 found.background(),
-                () ->
-                    callback.accept(
-                        found.log().failure() == null ? Outcome.PATCHED : Outcome.FAILED));
+                () -> {
+                  context.memory().release(damage.bytes());
+                  callback.accept(found.log().failure() == null ? Outcome.PATCHED : Outcome.FAILED);
+                });
   }
 
   private void considerCopy() {

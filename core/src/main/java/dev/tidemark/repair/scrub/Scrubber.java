@@ -58,13 +58,14 @@ public final class Scrubber {
       PeerChecks peers,
       ReplicaPeers replicas,
       ReadBudget reads,
+      RepairMemory memory,
       ConfigValues config) {
     this.shard = shard;
     this.partitions = partitions;
     this.intervalMs = config.get(SupportedConfigs.TIDEMARK_SCRUB_INTERVAL_MS);
     this.throttle = new ScrubThrottle(shard.timers(), reads);
     this.local = new LocalChecks(partitions, logs);
-    this.repairs = new Repair.Context(local, peers, replicas, throttle);
+    this.repairs = new Repair.Context(local, peers, replicas, throttle, memory);
   }
 
   public void start() {
