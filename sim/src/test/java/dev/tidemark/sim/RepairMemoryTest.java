@@ -20,7 +20,7 @@ class RepairMemoryTest {
   private long mostAtOnce;
 
   @Test
-  void segmentsThatAreLostOnManyShardsAreFetchedTwoAtATime() throws IOException {
+  void segmentsThatAreLostOnManyShardsAreFetchedInTurns() throws IOException {
     cluster = new ClusterDriver(1, 2);
     for (String topic : TOPICS) {
       // A segment of more than one part shows as a temporary file between events.
@@ -49,7 +49,7 @@ class RepairMemoryTest {
     cluster.broker(2).start();
     cluster.runForMs(20_000);
 
-    assertThat(mostAtOnce).isEqualTo(2);
+    assertThat(mostAtOnce).isEqualTo(1);
     for (String topic : TOPICS) {
       assertThat(cluster.state(topic).isr).hasSize(2);
       assertThat(dir(2, topic).readAll(FIRST)).isEqualTo(dir(1, topic).readAll(FIRST));

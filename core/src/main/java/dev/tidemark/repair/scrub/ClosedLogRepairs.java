@@ -1,10 +1,10 @@
 package dev.tidemark.repair.scrub;
 
 import dev.tidemark.env.Shard;
-import dev.tidemark.log.check.RangeScan;
 import dev.tidemark.log.common.LogId;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.partition.hosting.LogPatcher;
+import dev.tidemark.shard.Failures;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -69,24 +69,30 @@ public final class ClosedLogRepairs implements LogPatcher {
     ArrayDeque<Runnable> queue = turnsIn(logDir);
     queue.add(step);
     if (queue.size() == 1) {
-      startTurn(step);
+      startTurn(logDir, step);
     }
   }
 
-  private void startTurn(Runnable step) {
-    if (memory.tryAcquire(RangeScan.STEP_BYTES)) {
+  private void startTurn(LogDirectory logDir, Runnable step) {
+    if (memory.tryStartTurn(step, logDir)) {
       step.run();
-    } else {
-      shard.timers().schedule(RepairMemory.RETRY_MS, () -> startTurn(step));
+      return;
     }
+    // A turn that a bug keeps from asking again must not block all later ones.
+    Failures.runOrUndo(
+        () -> shard.timers().schedule(RepairMemory.RETRY_MS, () -> startTurn(logDir, step)),
+        () -> {
+          memory.startTurn(step, logDir);
+          step.run();
+        });
   }
 
   void endTurn(LogDirectory logDir) {
     ArrayDeque<Runnable> queue = turnsIn(logDir);
     queue.remove();
-    memory.release(RangeScan.STEP_BYTES);
+    memory.endTurn(logDir);
     if (!queue.isEmpty()) {
-      startTurn(queue.element());
+      startTurn(logDir, queue.element());
     }
   }
 
