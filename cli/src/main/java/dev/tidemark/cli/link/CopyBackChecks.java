@@ -139,14 +139,10 @@ record CopyBackChecks(String link, Site local, Site source, List<TopicFacts> top
     return differences;
   }
 
-  /**
-   * Those of these fenced topics that have no interrupted copy. The progress of an old one may have
-   * expired.
-   */
-  List<TopicFacts> finished() throws IOException, InterruptedException {
+  /** Whether a copy of one of these fenced topics has begun and not finished. */
+  boolean isInterrupted() throws IOException, InterruptedException {
     var progress = read(source, Set.of(BackCopier.idOf(link)));
     Map<TopicPartition, Long> ends = EpochEnds.ofLogs(local, topics);
-    List<TopicFacts> finished = new ArrayList<>(topics);
     for (TopicFacts topic : topics) {
       String promotion = BackCopier.Range.promotionOf(topic);
       for (TopicPartition partition : topic.topicPartitions()) {
@@ -155,10 +151,10 @@ record CopyBackChecks(String link, Site local, Site source, List<TopicFacts> top
             && (done.metadata().equals(promotion + BackCopier.BEGUN)
                 || (done.metadata().equals(promotion)
                     && done.offset() < ends.getOrDefault(partition, 0L)))) {
-          finished.remove(topic);
+          return true;
         }
       }
     }
-    return finished;
+    return false;
   }
 }

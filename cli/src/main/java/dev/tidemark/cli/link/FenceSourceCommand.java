@@ -1,6 +1,7 @@
 package dev.tidemark.cli.link;
 
 import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.cli.common.FailureText;
 import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.server.link.TopicFacts;
@@ -59,13 +60,9 @@ abstract class FenceSourceCommand extends TopicsCommand {
         changes.note(
             "Promoted at the source since, and so not fenced: %s.".formatted(list(movedBack)));
       }
-      List<TopicFacts> copiedBack = named.isEmpty() ? copiedBack(local, other, topics) : List.of();
-      if (!copiedBack.isEmpty() && copiedBack.size() < topics.size()) {
-        Set<String> names = Set.copyOf(Site.namesOf(copiedBack));
+      if (!other.calls().isTidemark()) {
+        Set<String> names = Set.copyOf(Site.namesOf(copiedBack(local, other, topics, changes)));
         wanted.removeIf(one -> names.contains(one.name()));
-        changes.note(
-            "Copied back, and so not fenced: %s. Name them to fence them."
-                .formatted(list(copiedBack)));
       }
       if (!wanted.isEmpty()) {
         SourceFence fence = new SourceFence(other);
@@ -76,13 +73,34 @@ abstract class FenceSourceCommand extends TopicsCommand {
       }
     }
 
-    private List<TopicFacts> copiedBack(Site local, Site other, List<TopicFacts> topics)
-        throws IOException, InterruptedException {
+    /**
+     * The topics that stay writable at Kafka. An operator who gives up a copy fences them too, so
+     * in doubt there are none: two writers would be worse than no writer.
+     */
+    private List<TopicFacts> copiedBack(
+        Site local, Site other, List<TopicFacts> topics, Changes changes)
+        throws InterruptedException {
       List<TopicFacts> fenced =
           topics.stream().filter(one -> one.link().state() == TopicLink.State.FENCED).toList();
-      return fenced.isEmpty() || other.calls().isTidemark()
-          ? List.of()
-          : new CopyBackChecks(name, local, other, fenced).finished();
+      if (fenced.isEmpty()) {
+        return fenced;
+      }
+      try {
+        if (named.isEmpty()
+            && fenced.size() < topics.size()
+            && !new CopyBackChecks(name, local, other, fenced).isInterrupted()) {
+          changes.note(
+              "Copied back, and so not fenced: %s. Name them to fence them."
+                  .formatted(list(fenced)));
+          return fenced;
+        }
+      } catch (IOException e) {
+        changes.note(FailureText.of(e));
+      }
+      changes.note(
+          "Fenced here too, so that no cluster takes their writes: %s. Set tidemark.link.state=writable on them here, or go back with 'tidemark link copy-back %s TOPIC'."
+              .formatted(list(fenced), name));
+      return List.of();
     }
   }
 

@@ -607,7 +607,10 @@ class LinkWavesTest {
     assertThat(command.run("copy-back 0 0back", next, old, true).text()).startsWith("ok");
 
     assertThat(command.run("fence 0", next, old, true).text())
-        .contains("ok [fence 0cut, 0stays at");
+        .as("an interrupted copy is given up")
+        .contains("ok [fence 0back, 0cut, 0stays at");
+    assertThat(command.run("copy-back 0 0back 0cut", next, old, true).text()).startsWith("ok");
+    assertThat(command.run("fence 0", next, old, true).text()).contains("ok [fence 0stays at");
     assertThat(command.run("fence 0 0back", next, old, true).text()).contains("ok [fence 0back at");
   }
 
