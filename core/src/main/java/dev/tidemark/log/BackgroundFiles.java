@@ -249,6 +249,11 @@ final class BackgroundFiles {
     }
   }
 
+  /** Grants a long task another I/O timeout. Any thread may call this. */
+  void onProgress() {
+    background.onProgress();
+  }
+
   /** Whether a failed rename has stopped a truncation, whichever operation noticed that first. */
   boolean hasInterruptedTruncation() {
     return renamedTruncations != truncations && log.state().dir.hasFailed();

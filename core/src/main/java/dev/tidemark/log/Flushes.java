@@ -176,6 +176,9 @@ final class Flushes {
             state.dir,
             state.unsynced.take(),
             state.unsynced.takeNamesChanged());
+    if (segments.size() > 1 && state.background != null) { // the I/O timeout allows for one
+      flush.reportProgressTo(state.background::onProgress);
+    }
     nextTruncation = null;
     unsyncedSinceMs = -1;
     sealedUnsynced = false;

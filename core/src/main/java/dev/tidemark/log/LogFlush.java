@@ -20,6 +20,7 @@ final class LogFlush {
   private final boolean namesChanged;
   private final @Nullable TruncationStep truncation;
   private final MarkChange marks;
+  private Runnable onFileSynced = () -> {};
   private @Nullable LogFlush previous;
   private boolean done;
   private boolean synced;
@@ -52,6 +53,11 @@ final class LogFlush {
     this.dir = dir;
     this.smallFiles = smallFiles;
     this.namesChanged = namesChanged;
+  }
+
+  /** Call before the flush is queued. The listener runs on the syncing thread. */
+  void reportProgressTo(Runnable listener) {
+    onFileSynced = listener;
   }
 
   long endOffset() {
@@ -137,6 +143,7 @@ final class LogFlush {
   private void syncSegments() throws IOException {
     for (LogFile file : files) {
       file.sync();
+      onFileSynced.run();
     }
   }
 

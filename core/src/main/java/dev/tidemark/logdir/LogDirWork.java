@@ -91,7 +91,7 @@ public final class LogDirWork implements Background {
     }
   }
 
-  /** Only renames report progress, and a flush may be running them or waiting for them. */
+  /** Renames and flushes of several segments report progress. A flush may wait for renames. */
   @Override
   public void onProgress() {
     segments.onProgress();

@@ -55,4 +55,22 @@ class BusyLogsTest {
     assertThat(replicas()).map(one -> one.log().syncs().syncedEndOffset()).containsOnly(0L);
     assertThat(replicas()).map(one -> one.marks().verifiedOffset()).containsOnly(0L);
   }
+
+  @Test
+  void aDiskThatNeedsMinutesForABurstOfSegmentsIsNotTakenForHung() throws IOException {
+    cluster = new ClusterDriver(1, 1);
+    cluster.create("a", List.of(1), "segment.bytes", "1048576");
+    cluster
+        .faults(1)
+        .syncCost(
+            bytes -> cluster.cluster().scheduler.spend(bytes < 1_000_000 ? 0 : 45_000_000_000L));
+    for (int i = 0; i < 5; i++) {
+      assertThat(cluster.produceAll(1, "a", "x".repeat(1_000_000))).isEqualTo(Errors.NONE);
+    }
+    var leader = cluster.leader(1, "a");
+
+    cluster.runForMs(400_000);
+    assertThat(leader.isStopped()).isFalse();
+    assertThat(leader.log().syncs().syncedEndOffset()).isEqualTo(5);
+  }
 }
