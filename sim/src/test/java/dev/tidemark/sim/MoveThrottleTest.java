@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.tidemark.metadata.MoveKeys;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The throttle that commands and healing put on moves. */
 class MoveThrottleTest {
@@ -24,8 +27,12 @@ class MoveThrottleTest {
   }
 
   private static void write(ClusterDriver cluster, String topic, int records) {
+    write(cluster, topic, records, VALUE);
+  }
+
+  private static void write(ClusterDriver cluster, String topic, int records, String value) {
     for (int i = 0; i < records; i++) {
-      assertThat(cluster.produceAll(1, topic, VALUE)).isEqualTo(Errors.NONE);
+      assertThat(cluster.produceAll(1, topic, value)).isEqualTo(Errors.NONE);
     }
   }
 
@@ -103,5 +110,30 @@ class MoveThrottleTest {
     assertThat(cluster.isr("empty")).contains(2);
     assertThat(cluster.isr("small")).contains(2);
     assertThat(cluster.isr("large")).doesNotContain(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"1", "1000000"})
+  void whatProducersAddWhileAReplicaWaitsIsThrottledToo(String flushMessages) throws IOException {
+    List<String> topics = List.of("a", "b", "c");
+    String value = "x".repeat(10_000);
+    ClusterDriver cluster = new ClusterDriver(1, 2, Map.of("replica.fetch.max.bytes", "105000"));
+    for (String topic : topics) {
+      cluster.create(topic, List.of(1), "flush.messages", flushMessages);
+      write(cluster, topic, 50, value);
+    }
+    setRate(cluster, "50000");
+    topics.forEach(topic -> cluster.reassign(topic, List.of(1, 2)));
+    cluster.runForMs(1_000);
+
+    long copied = 0;
+    for (int second = 0; second < 70; second++) {
+      topics.forEach(topic -> write(cluster, topic, 3, value));
+      cluster.runForMs(1_000);
+      long total = topics.stream().mapToLong(topic -> cluster.endOffset(2, topic)).sum();
+      assertThat(total - copied).as("second %d", second).isLessThan(45);
+      copied = total;
+    }
+    assertThat(topics).allMatch(topic -> cluster.isr(topic).contains(2));
   }
 }

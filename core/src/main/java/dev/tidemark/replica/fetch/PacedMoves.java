@@ -26,9 +26,9 @@ final class PacedMoves {
     final FollowerFetchState state;
     final long number;
     long highWatermark = Long.MAX_VALUE;
-    long turns;
+    boolean isMeasured;
 
-    /** Estimated from the last response, and 0 before the first. Fixed while it waits. */
+    /** The lowest estimate so far, so that a replica keeps its place. 0 before the first. */
     long bytesLeft;
 
     /** Offsets that the leader has gained during the copy, and that are copied for free. */
@@ -51,6 +51,10 @@ final class PacedMoves {
               .thenComparingLong(one -> one.number));
   private @Nullable Progress current;
   private @Nullable Progress previous;
+
+  /** The replica that ends next. Others get a turn only to be measured, or while it is busy. */
+  private @Nullable Progress foremost;
+
   private long added;
   private long turnStartMs;
   private long reviewedMs;
@@ -120,8 +124,8 @@ final class PacedMoves {
     if (progress == null || highWatermark < 0) {
       return;
     }
-    // The first turn only measures it. Credit for the long wait after that would become a burst.
-    if (progress.turns > 1 || progress == previous) {
+    // Credit for a long wait behind other replicas would become a burst.
+    if (progress == foremost || progress == previous) {
       progress.credit += Math.max(0, highWatermark - progress.highWatermark);
     }
     progress.highWatermark = highWatermark;
@@ -133,8 +137,15 @@ final class PacedMoves {
       throttle.moveQuota().record(context.clock().monotonicMs(), charged);
       withdraw(state);
       long offsetsLeft = Math.max(0, highWatermark - fetchOffset - offsets);
-      progress.bytesLeft = (long) ((double) bytes / Math.max(1, offsets) * offsetsLeft);
-      progress.turns++;
+      long bytesLeft = (long) ((double) bytes / Math.max(1, offsets) * offsetsLeft);
+      progress.bytesLeft =
+          progress.isMeasured ? Math.min(progress.bytesLeft, bytesLeft) : bytesLeft;
+      progress.isMeasured = true;
+      if (foremost == null
+          || !moving.containsKey(foremost.state)
+          || progress.bytesLeft < foremost.bytesLeft) {
+        foremost = progress;
+      }
       previous = progress;
     }
   }
