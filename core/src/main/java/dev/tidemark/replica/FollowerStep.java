@@ -18,7 +18,8 @@ public enum FollowerStep {
   POLL_LOG_START,
   /** Wait until the follower's sync completes. */
   AWAIT_SYNC,
-
+  /** Wait until the disk has caught up with the backlog that was copied so far. */
+  AWAIT_WRITE_BACK,
   /** Wait until the diverging records are saved as a lost tail and truncated. */
   AWAIT_TRUNCATION,
 

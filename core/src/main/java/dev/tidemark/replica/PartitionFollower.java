@@ -81,6 +81,9 @@ public final class PartitionFollower extends PartitionReplica {
   private int bytesAwaitingRoll;
   private Runnable stepListener = () -> {};
 
+  /** Null while the follower keeps up. */
+  private @Nullable CatchUpPace pace;
+
   /**
    * Whether a response in this leader epoch has shown that this log is a prefix of the leader's.
    */
@@ -151,6 +154,7 @@ public final class PartitionFollower extends PartitionReplica {
       leaderHighWatermark = UNKNOWN;
       isPrefixOfLeader = false;
       sharesPurgeMark = false;
+      pace = null;
       truncation.cancel();
       transitionTo(initialState(newLeaderId));
       recordNamedLeader();
@@ -256,6 +260,9 @@ public final class PartitionFollower extends PartitionReplica {
     }
     if (state == State.FETCHING && storedEndOffset() < log().logEndOffset()) {
       return FollowerStep.AWAIT_SYNC;
+    }
+    if (state == State.FETCHING && pace != null && pace.isPaused()) {
+      return FollowerStep.AWAIT_WRITE_BACK;
     }
     return state == State.FETCHING && hold == FetchHold.HELD
         ? FollowerStep.AWAIT_RELEASE
@@ -446,7 +453,9 @@ public final class PartitionFollower extends PartitionReplica {
       // After its single fetch, a held follower would ignore the response that has waited.
       AppendResult result = log().appendReplicated(records, hold == FetchHold.NONE);
       if (result.lastOffset() >= 0) {
-        countAppended(result.lastOffset() - result.baseOffset() + 1, bytes);
+        long offsets = result.lastOffset() - result.baseOffset() + 1;
+        countAppended(offsets, bytes);
+        updatePace(offsets, bytes, committedEndOffset);
         if (wasEmpty
             && result.baseOffset() < committedEndOffset
             && !context().repairs().isElectable(log().id())) {
@@ -467,6 +476,17 @@ public final class PartitionFollower extends PartitionReplica {
           e.getMessage());
       return false;
     }
+  }
+
+  private void updatePace(long offsets, int bytes, long committedEndOffset) {
+    if (log().logEndOffset() >= committedEndOffset) {
+      pace = null;
+      return;
+    }
+    if (pace == null) {
+      pace = new CatchUpPace(this, () -> stepListener.run());
+    }
+    pace.onCopied(offsets, bytes, committedEndOffset);
   }
 
   /** The size of the records that are kept in memory until the log has rolled. */
@@ -557,6 +577,9 @@ public final class PartitionFollower extends PartitionReplica {
   void onSynced() {
     advanceHighWatermark();
     truncation.onSynced();
+    if (pace != null) {
+      pace.onSynced();
+    }
     if (syncsBeforeAcknowledging()) {
       stepListener.run();
     }

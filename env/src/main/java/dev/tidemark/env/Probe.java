@@ -23,6 +23,8 @@ public enum Probe {
   JOURNAL_FULL,
   /** The journal cannot be created or written. */
   JOURNAL_FAILS,
+  /** A follower that copies a backlog pauses until its disk has caught up. */
+  CATCH_UP_AWAITS_DISK,
   /** The shard completes a roll, because it cannot wait for the background. */
   ROLL_FINISHED_ON_SHARD,
   /** A truncation removes whole segments. */

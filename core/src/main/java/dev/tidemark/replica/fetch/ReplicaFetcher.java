@@ -55,6 +55,7 @@ public final class ReplicaFetcher {
   private final FetcherSession session;
   private final Map<PartitionKey, FollowerFetchState> followers = new LinkedHashMap<>();
   private final Set<FollowerFetchState> inShortStep = new LinkedHashSet<>();
+  private final Set<FollowerFetchState> awaitingWriteBack = new LinkedHashSet<>();
   private final ThrottledFollowers throttled;
   private final PacedMoves moves;
   private final RequestsInFlight inFlight;
@@ -143,6 +144,7 @@ public final class ReplicaFetcher {
   private void detach(FollowerFetchState state) {
     session.forget(state);
     inShortStep.remove(state);
+    awaitingWriteBack.remove(state);
     setBytesAwaitingRoll(state, 0);
     moves.remove(state);
     throttled.remove(state);
@@ -203,6 +205,9 @@ public final class ReplicaFetcher {
     }
     applyThrottle();
     int maxWaitMs = (int) Math.min(config.maxWaitMs(), moves.beforeRequest());
+    if (!awaitingWriteBack.isEmpty()) { // they would resume behind a parked request
+      maxWaitMs = (int) Math.min(maxWaitMs, POLL_MS);
+    }
     if (session.isEmpty() || bytesAwaitingRolls > config.maxBytes()) {
       return;
     }
@@ -316,11 +321,16 @@ public final class ReplicaFetcher {
     inFlight.onResponse(response);
     sessionLostBefore = false;
     isProcessingResponse = true;
+    boolean isProcessed = false;
     try {
       processPartitions(response);
+      isProcessed = true;
     } finally {
       isProcessingResponse = false;
       session.onResponse(response);
+      if (!isProcessed) {
+        onFailure("its response could not be processed");
+      }
     }
     maybeSend();
   }
@@ -385,6 +395,11 @@ public final class ReplicaFetcher {
       inShortStep.add(state);
     } else {
       inShortStep.remove(state);
+    }
+    if (step == FollowerStep.AWAIT_WRITE_BACK) {
+      awaitingWriteBack.add(state);
+    } else {
+      awaitingWriteBack.remove(state);
     }
     if (step != FollowerStep.FETCH) {
       throttled.remove(state);

@@ -1,6 +1,7 @@
 package dev.tidemark.replica.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.log.common.LogConfig;
 import dev.tidemark.replica.PartitionFollower;
@@ -120,6 +121,27 @@ class ReplicaFetcherTest {
     timers.advanceMs(1);
     assertThat(leader.named()).containsExactly(0, 1);
     assertThat(leader.last().sessionEpoch()).isZero();
+  }
+
+  @Test
+  void anExceptionWhileAResponseIsProcessedDoesNotEndFetching() throws Exception {
+    start(2);
+    respondToAll(3);
+    brokers
+        .followerDisk
+        .faults()
+        .failWhere(
+            path -> {
+              throw new IllegalStateException("injected");
+            });
+    produce(0, "a");
+    produce(1, "b");
+    assertThatThrownBy(leader::respondToFetch).hasMessage("injected");
+    brokers.followerDisk.faults().failWhere(path -> false);
+
+    timers.advanceMs(CONFIG.backoffMs());
+    respondToAll(2);
+    assertThat(end(1)).isEqualTo(1);
   }
 
   @Test
