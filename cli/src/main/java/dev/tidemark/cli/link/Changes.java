@@ -2,11 +2,16 @@ package dev.tidemark.cli.link;
 
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.TextTable;
+import dev.tidemark.link.OffsetSync;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 
 /** The changes that a command makes or, with {@code --dry-run}, would make. */
 final class Changes {
@@ -52,6 +57,19 @@ final class Changes {
       notes.add(sentence);
       print(sentence);
     }
+  }
+
+  /** Notes the offsets that the next change overwrites, so that it can be undone. */
+  void noteOverwritten(Map<OffsetSync.Key, OffsetAndMetadata> offsets) {
+    Map<String, Set<String>> byGroup = new TreeMap<>();
+    offsets.forEach(
+        (key, offset) ->
+            byGroup
+                .computeIfAbsent(key.group(), group -> new TreeSet<>())
+                .add(key.partition() + " at " + offset.offset()));
+    byGroup.forEach(
+        (group, old) ->
+            note("Offsets of %s before this change: %s.".formatted(group, String.join(", ", old))));
   }
 
   /**

@@ -62,6 +62,7 @@ final class OffsetsReturn {
     }
     leaveOutUnverified(due, local.reports(mirrors), changes);
     var agreed = filter(committed, key -> offsetOf(theirs, key) == offsetOf(own, key));
+    changes.noteOverwritten(filter(theirs, due::containsKey));
     SyncOffsetsCommand.commit(
         groupsOf(due),
         source,

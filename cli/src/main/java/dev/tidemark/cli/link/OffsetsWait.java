@@ -37,6 +37,7 @@ final class OffsetsWait {
           OffsetCopy.Due due = copy.poll(link, mirrors);
           OffsetChanges offsets = due == null ? null : due.changes();
           if (offsets != null) {
+            changes.noteOverwritten(offsets.overwritten());
             commit.accept(offsets);
             if (offsets.wasDisturbed()) {
               return "a group's offsets keep changing here; stop its consumers";

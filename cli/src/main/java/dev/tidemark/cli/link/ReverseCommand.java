@@ -295,17 +295,16 @@ final class ReverseCommand extends TopicsCommand {
       Changes changes)
       throws CommandException, IOException, InterruptedException {
     Map<OffsetSync.Key, OffsetAndMetadata> lowered = new HashMap<>();
-    sites
-        .local()
-        .read(groups, Set.copyOf(Site.namesOf(topics)), false)
-        .forEach(
-            (key, offset) -> {
-              long end = kept.getOrDefault(key.partition(), 0L);
-              if (offset.offset() > end) {
-                lowered.put(key, new OffsetAndMetadata(end, offset.metadata()));
-              }
-            });
+    var own = sites.local().read(groups, Set.copyOf(Site.namesOf(topics)), false);
+    own.forEach(
+        (key, offset) -> {
+          long end = kept.getOrDefault(key.partition(), 0L);
+          if (offset.offset() > end) {
+            lowered.put(key, new OffsetAndMetadata(end, offset.metadata()));
+          }
+        });
     if (!lowered.isEmpty()) {
+      changes.noteOverwritten(GroupOffsets.filter(own, lowered::containsKey));
       changes.make(
           "lower the offsets of " + String.join(", ", GroupOffsets.groupsOf(lowered)),
           () -> noteKept(commitUnlessRead(sites, lowered), changes));

@@ -80,7 +80,7 @@ final class SyncOffsetsCommand extends TopicsCommand {
     List<TopicFacts> promoted = byState.get(TopicLink.State.WRITABLE);
     // A group may have been reset or deleted here, which a run for a later wave must not undo.
     if (promoted != null && !named.isEmpty()) {
-      var due = dueAfterPromotion(link, local, other, promoted);
+      var due = dueAfterPromotion(link, local, other, promoted, changes);
       commit(
           GroupOffsets.groupsOf(due),
           local,
@@ -99,7 +99,7 @@ final class SyncOffsetsCommand extends TopicsCommand {
   }
 
   private Map<OffsetSync.Key, OffsetAndMetadata> dueAfterPromotion(
-      LinkConfig link, Site local, Site other, List<TopicFacts> promoted)
+      LinkConfig link, Site local, Site other, List<TopicFacts> promoted, Changes changes)
       throws IOException, InterruptedException {
     Set<String> topics = Set.copyOf(Site.namesOf(promoted));
     Map<TopicPartition, Long> shared = EpochEnds.ofCommonRecords(local, promoted, other, promoted);
@@ -111,7 +111,10 @@ final class SyncOffsetsCommand extends TopicsCommand {
           return offset.offset() <= end ? offset : new OffsetAndMetadata(end, offset.metadata());
         });
     var own = local.offsets().read(GroupOffsets.groupsOf(offsets), topics, false);
-    return GroupOffsets.filter(
-        offsets, key -> GroupOffsets.offsetOf(own, key) < GroupOffsets.offsetOf(offsets, key));
+    var due =
+        GroupOffsets.filter(
+            offsets, key -> GroupOffsets.offsetOf(own, key) < GroupOffsets.offsetOf(offsets, key));
+    changes.noteOverwritten(GroupOffsets.filter(own, due::containsKey));
+    return due;
   }
 }

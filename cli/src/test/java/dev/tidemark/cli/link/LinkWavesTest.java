@@ -213,6 +213,20 @@ class LinkWavesTest {
   }
 
   @Test
+  void anOffsetThatIsOverwrittenIsPrinted() throws Exception {
+    mirror("w", "w1");
+    next.run("link sync-offsets w", old).requireSuccess();
+    next.commit("w", "w1", 3);
+    assertThat(next.run("link sync-offsets w --to-source", old).requireSuccess().out())
+        .contains("Offsets of w before this change: w1-0 at 2.");
+
+    next.run("link promote w", old).requireSuccess();
+    next.commit("w", "w1", 1);
+    assertThat(next.run("link sync-offsets w w1", old).requireSuccess().out())
+        .contains("Offsets of w before this change: w1-0 at 1.");
+  }
+
+  @Test
   void aReversalOutlastsItsTimeoutWhileItsBacklogShrinks() throws Exception {
     mirror("q", "q1");
     next.run("link promote q --force").requireSuccess();

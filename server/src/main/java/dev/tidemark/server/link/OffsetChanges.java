@@ -99,6 +99,11 @@ public final class OffsetChanges {
     return groupsOf(commits);
   }
 
+  /** The local offsets that {@link #apply} overwrites. */
+  public Map<OffsetSync.Key, OffsetAndMetadata> overwritten() {
+    return filter(own, commits::containsKey);
+  }
+
   /**
    * Counts the failed groups that have members as {@link #reading}. Committing for them needs a
    * right that the caller may lack.
