@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -159,7 +160,9 @@ public final class OnlineBackup {
     long newBytes = copies.stream().mapToLong(TopicCopy::estimateNewBytes).sum();
     Progress progress = new Progress("Copying", newBytes, options.bytesPerSecond);
     List<ClusterAccess.Task> tasks = new ArrayList<>();
-    for (TopicCopy copy : copies) {
+    // What expires soon goes first.
+    for (TopicCopy copy :
+        copies.stream().sorted(Comparator.comparingLong(TopicCopy::retentionMs)).toList()) {
       for (TopicPartition partition : copy.topic().topicPartitions()) {
         tasks.add(leaders -> copyPartition(copy, partition, leaders, progress));
       }

@@ -21,7 +21,8 @@ import java.util.concurrent.TimeUnit;
  *   <li>If compaction has reached batches that an earlier run has not seen, it may have purged
  *       tombstones or markers there. The copy then starts over.
  *   <li>A compacted record may have been replaced by one beyond the end offset, so the copy then
- *       goes on to the current high watermark.
+ *       goes on to the current high watermark. So it does, once, if retention has removed most of
+ *       the planned range.
  * </ul>
  */
 final class PartitionCopy {
@@ -31,6 +32,8 @@ final class PartitionCopy {
   private final ChunkWriter writer;
   private final Progress progress;
   private final long startedNs = System.nanoTime();
+  private final LogRanges.Range planned;
+  private boolean wasOvertaken;
   private long startOffset;
   private long endOffset;
   private long nextOffset;
@@ -42,6 +45,7 @@ final class PartitionCopy {
     this.source = source;
     this.writer = writer;
     this.progress = progress;
+    this.planned = range;
     this.startOffset = range.startOffset();
     this.endOffset = range.endOffset();
   }
@@ -55,6 +59,11 @@ final class PartitionCopy {
       }
     }
     return new SavedTopic.Partition(startOffset, nextOffset, writer.finish());
+  }
+
+  /** Whether most of the planned records were deleted before they could be copied. */
+  boolean wasOvertaken() {
+    return wasOvertaken;
   }
 
   /** How long it took to get past the compacted part of the log. */
@@ -71,12 +80,17 @@ final class PartitionCopy {
       hasEarlierChunks = false;
       startOffset = read.logStartOffset();
       nextOffset = startOffset;
+      if (!wasOvertaken
+          && startOffset - planned.startOffset() > planned.endOffset() - startOffset) {
+        wasOvertaken = true;
+        endOffset = Math.max(endOffset, read.highWatermark());
+      }
       matchedEpoch = read.leaderEpoch();
     } else if (!read.batches().isEmpty() && last.endsWith(read.batches().get(0))) {
       nextOffset = last.endOffset();
       matchedEpoch = read.leaderEpoch();
     } else {
-      progress.expect(last.bytes());
+      progress.expect(last.endOffset() > read.logStartOffset() ? last.bytes() : 0);
       writer.drop(last::equals);
     }
   }

@@ -71,6 +71,11 @@ final class TopicCopy {
     return requireNonNull(topic.configs().get(key)).strip();
   }
 
+  long retentionMs() {
+    long configured = Long.parseLong(config(TopicConfig.RETENTION_MS_CONFIG));
+    return configured < 0 ? Long.MAX_VALUE : configured;
+  }
+
   private Path pathOf(int index) {
     return directory.partition(topic.id().toString(), index);
   }
@@ -118,6 +123,11 @@ final class TopicCopy {
     try (var writer = new ChunkWriter(pathOf(index), earlier.get(index), range.startOffset())) {
       PartitionCopy copy = new PartitionCopy(source, writer, range, progress);
       copied.put(index, copy.run());
+      if (copy.wasOvertaken()) {
+        System.err.printf(
+            "Warning: most of %s-%d was deleted before it could be copied, so the backup has only later records, if any. Raise its retention or --rate.%n",
+            topic.name(), index);
+      }
       if (isCompacted()
           && copy.compactedReadMs()
               > Long.parseLong(config(TopicConfig.DELETE_RETENTION_MS_CONFIG))) {

@@ -142,4 +142,16 @@ class PartitionCopyTest {
 
     assertThat(copy()).isEqualTo(log);
   }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 2})
+  void recordsThatExpireDuringARunAreReplacedByLaterOnes(long offset) throws Exception {
+    beforeReading.put(
+        offset,
+        () -> {
+          append(5, 12);
+          startOffset = 7;
+        });
+    assertThat(copy()).isEqualTo(log.tailMap(7L));
+  }
 }
