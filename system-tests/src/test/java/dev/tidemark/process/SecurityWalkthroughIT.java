@@ -19,14 +19,22 @@ import org.junit.jupiter.api.Test;
 /** Runs the commands of docs/security.md, and those that {@code dev --secure} prints. */
 class SecurityWalkthroughIT {
   private static final int STEPS_TO_START = 4;
+  private static final int STEPS = 6;
 
   @Test
   @Tag("nightly")
   void thePageLeadsToThreeSecuredProcesses() throws Exception {
     Needed.program("openssl");
+    Needed.program("curl");
     Path folder = Installation.get().newDirectory("walkthrough");
     String page = Files.readString(Path.of("../docs/security.md"));
     List<Integer> ports = FreePorts.take(12);
+    // Forwarding must work with a certificate that has only the listener's name.
+    page =
+        page.replace("IP:127.0.0.1,", "")
+            .replace(
+                "tidemark.http.ssl.enable=true",
+                "tidemark.http.ssl.enable=true\ntidemark.http.public.url=https://log.example.com");
     // The page writes a port as its first three digits and the node's number.
     for (int kind = 0; kind < 4; kind++) {
       List<Integer> own = ports.subList(3 * kind, 3 * kind + 3);
@@ -46,7 +54,7 @@ class SecurityWalkthroughIT {
             .toList();
     Ran last = null;
     try {
-      for (int step = 1; step <= steps.size(); step++) {
+      for (int step = 1; step <= STEPS; step++) {
         last = shell(folder, steps.get(step - 1)).requireSuccess();
         if (step >= STEPS_TO_START) {
           Map<String, String> admin = ConfigFile.read(folder.resolve("admin.properties"), Map.of());
@@ -55,6 +63,26 @@ class SecurityWalkthroughIT {
           }
         }
       }
+      String state = "cat *.pem *.password *.pid";
+      String before = shell(folder, state).out();
+      shell(folder, String.join("", steps.subList(0, STEPS_TO_START))).requireSuccess();
+      assertThat(shell(folder, state).out()).isEqualTo(before);
+
+      for (int port : ports.subList(9, 12)) {
+        shell(
+                folder,
+                "curl -sS --fail-with-body --cacert ca.pem -u alice:$(cat alice.password) -d tea https://localhost:%d/v1/topics/orders/records"
+                    .formatted(port))
+            .requireSuccess();
+      }
+      assertThat(
+              shell(folder, "echo tea | tidemark produce missing --command-config alice.properties")
+                  .err())
+          .contains("and create if it does not exist yet");
+
+      shell(folder, steps.get(STEPS) + steps.get(2)).requireSuccess();
+      shell(folder, "tidemark topic create more --command-config admin.properties")
+          .requireSuccess();
     } finally {
       shell(folder, "kill -9 $(cat node-*.pid)");
     }

@@ -51,11 +51,15 @@ public final class Denial {
             .flatMap(options -> ((BootstrapOptions) options).principal());
     String kind = type.name().toLowerCase(Locale.ROOT);
     return Optional.of(
-        "%s needs %s on %s; unless a deny ACL applies, an administrator grants that with: tidemark acl add --principal %s --operation %s %s"
+        "%s needs %s on %s%s; unless a deny ACL applies, an administrator grants that with: tidemark acl add --principal %s --operation %s %s"
             .formatted(
                 principal.orElse("this user"),
                 operations.replace(",", " and "),
                 names.isEmpty() ? "the cluster" : kind + " " + String.join(", ", names),
+                // A broker that may not auto-create a topic responds as if writing were denied.
+                name.equals("produce") && type == ResourceType.TOPIC
+                    ? ", and create if it does not exist yet"
+                    : "",
                 CommandText.quote(principal.orElse("User:NAME")),
                 operations,
                 names.isEmpty()

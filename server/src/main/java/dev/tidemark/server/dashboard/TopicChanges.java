@@ -36,8 +36,13 @@ final class TopicChanges {
     int partitions = Math.max(result.numPartitions(), topic.numPartitions());
     int replicas = Math.max(result.replicationFactor(), topic.replicationFactor());
     String effect =
-        "Create %s with %s partitions of %s replicas."
-            .formatted(topic.name(), count(partitions), count(replicas));
+        "Create %s with %s %s of %s %s."
+            .formatted(
+                topic.name(),
+                count(partitions),
+                partitions == 1 ? "partition" : "partitions",
+                count(replicas),
+                replicas == 1 ? "replica" : "replicas");
     return new Change(
         List.of(effect),
         replicas == 1 ? List.of("With one replica, the loss of a disk loses records.") : List.of(),

@@ -82,7 +82,7 @@ final class LeaderRelay {
         .thenCompose(response -> reply(call, response))
         .exceptionally(
             failure -> {
-              throw error(call, Objects.requireNonNullElse(failure.getCause(), failure));
+              throw error(call, location, Objects.requireNonNullElse(failure.getCause(), failure));
             });
   }
 
@@ -109,7 +109,7 @@ final class LeaderRelay {
                         () -> body.next().exceptionally(lost -> new byte[0])));
   }
 
-  private static HttpException error(HttpCall call, Throwable cause) {
+  private static HttpException error(HttpCall call, String location, Throwable cause) {
     if (cause instanceof HttpException own) {
       return own;
     }
@@ -118,7 +118,8 @@ final class LeaderRelay {
             || cause instanceof HttpConnectTimeoutException
             || cause instanceof SSLHandshakeException;
     String message =
-        "The request could not be forwarded to the leader's HTTP listener (" + cause + ").";
+        "The request could not be forwarded to the leader's HTTP listener at %s (%s)."
+            .formatted(URI.create(location).getAuthority(), cause);
     return isUnsent || call.method().equals("GET")
         ? HttpException.unavailable(
             Errors.NETWORK_EXCEPTION, message + " Retry, and see docs/proxy.md if this lasts.")

@@ -184,8 +184,12 @@ final class NodeHttp {
     if (!bound.isLoopbackAddress() && !security.requiresAuthentication()) {
       return Optional.empty();
     }
+    // A broker that forwards a request checks this host against the certificate.
+    boolean needsName =
+        local.config().usesHttps()
+            && !local.config().get(SupportedConfigs.TIDEMARK_HTTP_PUBLIC_URL).isEmpty();
     String host =
-        bound.isLoopbackAddress()
+        bound.isLoopbackAddress() && !needsName
             ? bound.getHostAddress()
             : bound.isAnyLocalAddress() ? brokerHost : address.getHostString();
     return Optional.of(HttpAddresses.endpoint(host, port, local.config().usesHttps()));
