@@ -114,7 +114,8 @@ class MoveThrottleTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"1", "1000000"})
-  void whatProducersAddWhileAReplicaWaitsIsThrottledToo(String flushMessages) throws IOException {
+  void busyReplicasMoveWithoutBurstsInTheTimeThatTheirFirstBacklogTakes(String flushMessages)
+      throws IOException {
     List<String> topics = List.of("a", "b", "c");
     String value = "x".repeat(10_000);
     ClusterDriver cluster = new ClusterDriver(1, 2, Map.of("replica.fetch.max.bytes", "105000"));
@@ -127,11 +128,11 @@ class MoveThrottleTest {
     cluster.runForMs(1_000);
 
     long copied = 0;
-    for (int second = 0; second < 70; second++) {
-      topics.forEach(topic -> write(cluster, topic, 3, value));
+    for (int second = 0; second < 36; second++) {
+      topics.forEach(topic -> write(cluster, topic, 8, value));
       cluster.runForMs(1_000);
       long total = topics.stream().mapToLong(topic -> cluster.endOffset(2, topic)).sum();
-      assertThat(total - copied).as("second %d", second).isLessThan(45);
+      assertThat(total - copied).as("second %d", second).isLessThan(80);
       copied = total;
     }
     assertThat(topics).allMatch(topic -> cluster.isr(topic).contains(2));

@@ -33,7 +33,7 @@ final class TimeLeft {
     }
     if (bytes > oldest.bytes && spanMs >= START_MS) {
       return line
-          + "; producers add more than is copied, so raise --throttle or see 'tidemark doctor'";
+          + "; producers add more than is copied so far; raise --throttle, or see 'tidemark doctor' if this lasts";
     }
     return spanMs >= WINDOW_MS && partitions >= oldest.partitions
         ? line + "; no progress for a minute, see 'tidemark doctor'"

@@ -34,9 +34,31 @@ final class PacedMoves {
     /** Offsets that the leader has gained during the copy, and that are copied for free. */
     long credit;
 
+    /** The offsets of the first backlog that have not counted against the quota yet. */
+    double uncharged;
+
     Progress(FollowerFetchState state, long number) {
       this.state = state;
       this.number = number;
+    }
+
+    /**
+     * Returns the share of a response that counts against the quota. What the leader gained while
+     * the replica waited is spread over the rest of the copy, since it would otherwise be a burst.
+     */
+    double charge(long offsets, long lag) {
+      if (!isMeasured) {
+        uncharged = (double) Math.max(offsets, lag);
+      }
+      if (offsets <= 0) {
+        return 1;
+      }
+      long free = Math.min(offsets, credit);
+      double charged =
+          (offsets - free) * Math.min(1, uncharged / Math.max(offsets - free + 1, lag - credit));
+      credit -= free;
+      uncharged -= charged;
+      return charged / offsets;
     }
   }
 
@@ -51,10 +73,6 @@ final class PacedMoves {
               .thenComparingLong(one -> one.number));
   private @Nullable Progress current;
   private @Nullable Progress previous;
-
-  /** The replica that ends next. Others get a turn only to be measured, or while it is busy. */
-  private @Nullable Progress foremost;
-
   private long added;
   private long turnStartMs;
   private long reviewedMs;
@@ -124,16 +142,13 @@ final class PacedMoves {
     if (progress == null || highWatermark < 0) {
       return;
     }
-    // Credit for a long wait behind other replicas would become a burst.
-    if (progress == foremost || progress == previous) {
+    if (progress == previous) {
       progress.credit += Math.max(0, highWatermark - progress.highWatermark);
     }
     progress.highWatermark = highWatermark;
     if (bytes > 0) {
       long offsets = state.follower.log().logEndOffset() - fetchOffset;
-      long free = Math.max(0, Math.min(offsets, progress.credit));
-      progress.credit -= free;
-      long charged = free == 0 ? bytes : (long) (bytes * (1 - (double) free / offsets));
+      long charged = (long) (bytes * progress.charge(offsets, highWatermark - fetchOffset));
       throttle.moveQuota().record(context.clock().monotonicMs(), charged);
       withdraw(state);
       long offsetsLeft = Math.max(0, highWatermark - fetchOffset - offsets);
@@ -141,11 +156,6 @@ final class PacedMoves {
       progress.bytesLeft =
           progress.isMeasured ? Math.min(progress.bytesLeft, bytesLeft) : bytesLeft;
       progress.isMeasured = true;
-      if (foremost == null
-          || !moving.containsKey(foremost.state)
-          || progress.bytesLeft < foremost.bytesLeft) {
-        foremost = progress;
-      }
       previous = progress;
     }
   }
