@@ -55,7 +55,7 @@ final class CatchUpPace {
 
   void onSynced() {
     unsyncedBytes = 0;
-    spareOffsets = 0;
+    spareOffsets = Math.min(0, spareOffsets);
     resume();
   }
 

@@ -345,11 +345,16 @@ public final class ReplicaFetcher {
           int bytes = FetchResponse.recordsSize(data);
           throttled.record(state, bytes);
           state.onResponse(Errors.forCode(data.errorCode()));
-          FollowerStep step = process(state.follower, sentPosition, data);
-          if (data.errorCode() == Errors.NONE.code()) {
-            moves.onFetched(state, sentPosition.fetchOffset(), data.highWatermark(), bytes);
+          // After an exception it goes last, so that it cannot keep the others from their records.
+          FollowerStep step = FollowerStep.BACK_OFF;
+          try {
+            step = process(state.follower, sentPosition, data);
+            if (data.errorCode() == Errors.NONE.code()) {
+              moves.onFetched(state, sentPosition.fetchOffset(), data.highWatermark(), bytes);
+            }
+          } finally {
+            applyStep(state, step);
           }
-          applyStep(state, step);
         }
       }
     }
