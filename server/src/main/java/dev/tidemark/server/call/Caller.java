@@ -19,8 +19,18 @@ public interface Caller extends AutoCloseable {
 
   /** Returns a caller that connects like a Kafka client with these configs. */
   static Caller of(Map<String, String> clientConfigs) {
-    String protocol = clientConfigs.getOrDefault("security.protocol", "PLAINTEXT");
-    return protocol.equalsIgnoreCase("PLAINTEXT") ? PLAINTEXT : new SecuredCaller(clientConfigs);
+    return isPlaintext(clientConfigs) ? PLAINTEXT : new SecuredCaller(clientConfigs);
+  }
+
+  static boolean isPlaintext(Map<String, String> clientConfigs) {
+    return clientConfigs
+        .getOrDefault("security.protocol", "PLAINTEXT")
+        .equalsIgnoreCase("PLAINTEXT");
+  }
+
+  /** Like {@link #of}, but keeps plaintext connections open too, for a long series of requests. */
+  static Caller keepingConnections(Map<String, String> clientConfigs) {
+    return new SecuredCaller(clientConfigs);
   }
 
   /**

@@ -36,8 +36,8 @@ import org.apache.kafka.common.utils.internals.LogContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link Caller} for TLS and SASL, on the network layer of Kafka's clients. Handshakes cost
- * more than most requests, so it keeps one idle connection to each address.
+ * The {@link Caller} for TLS, SASL and bulk transfers, on the network layer of Kafka's clients.
+ * Handshakes cost more than most requests, so it keeps one idle connection to each address.
  */
 final class SecuredCaller implements Caller {
   private static final String ID = "0";
@@ -156,7 +156,11 @@ final class SecuredCaller implements Caller {
     void connect(InetSocketAddress address, int timeoutMs) throws IOException {
       int size = Selectable.USE_DEFAULT_BUFFER_SIZE;
       selector.connect(ID, address, size, size);
-      await(() -> selector.isChannelReady(ID), timeoutMs);
+      await(
+          () -> selector.isChannelReady(ID),
+          Caller.isPlaintext(configs)
+              ? Math.min(timeoutMs, PlaintextCaller.CONNECT_TIMEOUT_MS)
+              : timeoutMs);
     }
 
     boolean isOpen() throws IOException {
@@ -167,7 +171,9 @@ final class SecuredCaller implements Caller {
     ByteBuffer exchange(ByteBuffer frame, int timeoutMs) throws IOException {
       selector.send(new NetworkSend(ID, new ByteBufferSend(frame.duplicate())));
       await(() -> !selector.completedReceives().isEmpty(), timeoutMs);
-      return selector.completedReceives().iterator().next().payload();
+      ByteBuffer response = selector.completedReceives().iterator().next().payload();
+      selector.clearCompletedReceives(); // or an idle connection would keep it on the heap
+      return response;
     }
 
     private void await(BooleanSupplier done, int timeoutMs) throws IOException {

@@ -123,7 +123,11 @@ final class TopicCopy {
     try (var writer = new ChunkWriter(pathOf(index), earlier.get(index), range.startOffset())) {
       PartitionCopy copy = new PartitionCopy(source, writer, range, progress);
       copied.put(index, copy.run());
-      if (copy.wasOvertaken()) {
+      // Without retention, its consumer has deleted the records, as Kafka Streams does.
+      boolean hasRetention =
+          retentionMs() < Long.MAX_VALUE
+              || Long.parseLong(config(TopicConfig.RETENTION_BYTES_CONFIG)) >= 0;
+      if (copy.wasOvertaken() && hasRetention) {
         System.err.printf(
             "Warning: most of %s-%d was deleted before it could be copied, so the backup has only later records, if any. Raise its retention or --rate.%n",
             topic.name(), index);

@@ -70,7 +70,7 @@ public final class ClusterAccess implements AutoCloseable {
   }
 
   public Leaders newLeaders() {
-    return new Leaders(calls, Caller.of(configs));
+    return new Leaders(calls, Caller.keepingConnections(configs));
   }
 
   /** Without the internal topics. */
