@@ -81,6 +81,9 @@ final class Training {
     standalone.stop();
     List<BrokerProcess> cluster = new ArrayList<>();
     for (NodeStart node : DevCluster.nodes(BROKERS, DevVoters.single(), 0, 0, dir)) {
+      // A broker's first comparison and flush would otherwise stall it to load their classes.
+      node.configs().put("tidemark.replica.compare.interval.ms", "200");
+      node.configs().put("tidemark.log.writeback.bytes", load ? "8388608" : "2000");
       cluster.add(0, node.start());
     }
     roundTrip("127.0.0.1:" + cluster.get(0).port(), BROKERS, load);
