@@ -41,19 +41,7 @@ final class RoundRobin extends Workload {
   @Override
   void run(Trial trial) throws Exception {
     for (boolean syncs : syncing) {
-      WarmUp.untilSteady(
-          trial,
-          trial.cluster(),
-          Rows.topic(PARTITIONS, syncs),
-          60,
-          () -> {
-            try (var topic = new SpreadTopic(trial, PARTITIONS, syncs)) {
-              double rate = topic.warmUp(4);
-              topic.finish();
-              trial.deleteLeftovers();
-              return rate;
-            }
-          });
+      warmUp(trial, syncs);
       try (var topic = new SpreadTopic(trial, PARTITIONS, syncs)) {
         double rate = topic.warmUp(trial.sizing.scale());
         topic.measureRate(
@@ -64,5 +52,27 @@ final class RoundRobin extends Workload {
       }
       trial.deleteLeftovers();
     }
+  }
+
+  /**
+   * Full batches make so few calls that the disk would fill before their code is compiled. So small
+   * ones go first, and all rounds use one topic.
+   */
+  private static void warmUp(Trial trial, boolean syncs) throws Exception {
+    String load = Rows.topic(PARTITIONS, syncs);
+    try (var topic = new SpreadTopic(trial, PARTITIONS, syncs)) {
+      WarmUp.untilSteady(
+          trial,
+          trial.cluster(),
+          load + ", paced",
+          50,
+          () -> {
+            topic.warmUpPaced(4);
+            return 1.0; // the rate is fixed
+          });
+      WarmUp.untilSteady(trial, trial.cluster(), load, 30, () -> topic.warmUp(4));
+      topic.finish();
+    }
+    trial.deleteLeftovers();
   }
 }
