@@ -54,10 +54,9 @@ final class PacedMoves {
         return 1;
       }
       long free = Math.min(offsets, credit);
-      double charged =
-          (offsets - free) * Math.min(1, uncharged / Math.max(offsets - free + 1, lag - credit));
+      double charged = (offsets - free) * Math.min(1, uncharged / Math.max(1, lag - credit));
       credit -= free;
-      uncharged -= charged;
+      uncharged = Math.max(0, uncharged - charged);
       return charged / offsets;
     }
   }
