@@ -214,16 +214,16 @@ class LinkWavesTest {
 
   @Test
   void anOffsetThatIsOverwrittenIsPrinted() throws Exception {
-    mirror("w", "w1");
-    next.run("link sync-offsets w", old).requireSuccess();
-    next.commit("w", "w1", 3);
-    assertThat(next.run("link sync-offsets w --to-source", old).requireSuccess().out())
-        .contains("Offsets of w before this change: w1-0 at 2.");
+    mirror("ow", "ow1");
+    next.run("link sync-offsets ow", old).requireSuccess();
+    next.commit("ow", "ow1", 3);
+    assertThat(next.run("link sync-offsets ow --to-source", old).requireSuccess().out())
+        .contains("Offsets of ow before this change: ow1-0 at 2.");
 
-    next.run("link promote w", old).requireSuccess();
-    next.commit("w", "w1", 1);
-    assertThat(next.run("link sync-offsets w w1", old).requireSuccess().out())
-        .contains("Offsets of w before this change: w1-0 at 1.");
+    next.run("link promote ow", old).requireSuccess();
+    next.commit("ow", "ow1", 1);
+    assertThat(next.run("link sync-offsets ow ow1", old).requireSuccess().out())
+        .contains("Offsets of ow before this change: ow1-0 at 1.");
   }
 
   @Test
