@@ -125,6 +125,7 @@ final class PromotionOffsets {
       return "the group %s reads these topics here already, without the source's offsets; stop its consumers here, or give --allow-active-groups to let it keep its own"
           .formatted(TextTable.escape(first(due.readingWithoutOffsets())));
     }
+    changes.noteOverwritten(due.overwritten());
     if (!changes.isDryRun()) {
       due.apply();
     }
