@@ -42,6 +42,19 @@ final class ShardLoop extends SingleThreadIoEventLoop {
     }
   }
 
+  /**
+   * Netty closes the sockets only if it sees the shutdown before a turn's events. Without a quiet
+   * period there is no further turn, so a listener would keep its port.
+   */
+  @Override
+  protected boolean confirmShutdown() {
+    if (!isShuttingDown()) {
+      return false;
+    }
+    ioHandler().prepareToDestroy();
+    return super.confirmShutdown();
+  }
+
   @Override
   protected @Nullable Runnable pollTask() {
     if (inTurn && hasTasks()) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.tidemark.env.Reply;
 import dev.tidemark.server.BackgroundPool;
 import dev.tidemark.server.SecureRandomness;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -146,5 +148,29 @@ class NettyShardTest {
       taken.add(one);
     }
     return taken;
+  }
+
+  @Test
+  void aStopDuringAnEventStillClosesTheSockets() throws InterruptedException {
+    var listener =
+        new ServerBootstrap()
+            .group(shard.loop())
+            .channelFactory(() -> shard.io().newServerChannel())
+            .childHandler(new ChannelInboundHandlerAdapter())
+            .bind("127.0.0.1", 0)
+            .sync()
+            .channel();
+    shard.execute(
+        () -> {
+          seen.add("running");
+          while (!shard.loop().isShuttingDown()) {
+            Thread.onSpinWait();
+          }
+        });
+    assertThat(take(1)).containsExactly("running");
+
+    shard.stop();
+
+    assertThat(listener.isOpen()).isFalse();
   }
 }
