@@ -218,6 +218,7 @@ public final class BrokerConfig implements ConfigValues {
    * @param listener the name of the inter-broker listener
    */
   public ReplicationConfig replication(String listener) {
+    long bufferBytes = get(SupportedConfigs.TIDEMARK_REPLICA_FETCH_BUFFER_BYTES);
     return new ReplicationConfig(
         listener,
         new ReplicaFetcherConfig(
@@ -241,6 +242,7 @@ public final class BrokerConfig implements ConfigValues {
             : get(SupportedConfigs.REPLICA_HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS),
         get(SupportedConfigs.TIDEMARK_LOST_TAIL_MAX_BYTES),
         get(SupportedConfigs.TIDEMARK_LOG_WRITEBACK_BYTES),
+        bufferBytes < 0 ? heap.fetchBufferBytes() : bufferBytes,
         cluster().isStandalone());
   }
 

@@ -43,6 +43,11 @@ public record HeapBudget(long maxBytes) {
     return (int) Math.max(MIN_OPEN_LOGS, Math.min(MAX_OPEN_LOGS, fitting));
   }
 
+  /** Held only while a Fetch response is being appended, so it counts among the requests. */
+  long fetchBufferBytes() {
+    return maxBytes / 20;
+  }
+
   long dedupeBufferBytes() {
     return maxBytes / 4;
   }

@@ -17,6 +17,7 @@ import dev.tidemark.replica.isr.LagRule;
  * @param lostTailMaxBytes {@code tidemark.lost.tail.max.bytes}: how many bytes of truncated records
  *     are kept per partition
  * @param writeBackBytes {@code tidemark.log.writeback.bytes}
+ * @param fetchBufferBytes {@code tidemark.replica.fetch.buffer.bytes}, for all shards
  * @param standalone whether this node is the whole cluster, so that no partition has followers
  */
 public record ReplicationConfig(
@@ -28,4 +29,5 @@ public record ReplicationConfig(
     long checkpointIntervalMs,
     long lostTailMaxBytes,
     long writeBackBytes,
+    long fetchBufferBytes,
     boolean standalone) {}

@@ -213,6 +213,8 @@ public final class SupportedConfigs {
       add(
           ConfigDefinition.ofInt(
               "tidemark.replica.fetch.max.in.flight", 10, 1, ReplicaFetcherConfig.IN_FLIGHT_LIMIT));
+  public static final ConfigDefinition<Long> TIDEMARK_REPLICA_FETCH_BUFFER_BYTES =
+      add(ConfigDefinition.ofLong("tidemark.replica.fetch.buffer.bytes", -1L, -1));
 
   /** 0 derives the count from the number of cores. */
   public static final ConfigDefinition<Integer> TIDEMARK_DATA_SHARDS =

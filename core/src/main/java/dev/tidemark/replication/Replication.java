@@ -21,6 +21,7 @@ import dev.tidemark.replica.fetch.FollowerThrottle;
 import dev.tidemark.replica.fetch.LedPartitions;
 import dev.tidemark.replica.fetch.ReplicaFetchSession;
 import dev.tidemark.replica.fetch.ReplicaFetcher;
+import dev.tidemark.replica.fetch.StepBudget;
 import dev.tidemark.replica.isr.BrokerRegistry;
 import dev.tidemark.replica.isr.FollowerContacts;
 import dev.tidemark.replica.isr.IsrProposals;
@@ -46,6 +47,7 @@ public final class Replication {
   private final IsrProposals proposals;
   private final ReplicaRepairs repairs;
   private final FollowerContacts contacts = new FollowerContacts();
+  private final StepBudget steps;
   private final ReplicaContext shared;
   private final ReplicaRounds rounds;
   private final ReplicaFetchers fetchers;
@@ -78,6 +80,7 @@ public final class Replication {
     this.view = view;
     this.dialer = dialer;
     this.config = config;
+    this.steps = new StepBudget(config.fetchBufferBytes() / share.placement().count());
     this.throttles = new ReplicationThrottles(nodeId, sharedThrottles);
     throttles.apply(view.image());
     view.addListener(throttles);
@@ -127,7 +130,8 @@ public final class Replication {
     FollowerThrottle throttle =
         new FollowerThrottle(
             throttles.followerThrottle(), this::isInSync, throttles.moveQuota(), this::isAdding);
-    return new ReplicaFetcher(source.brokerId(), config.fetching(), leader, throttle, shared);
+    return new ReplicaFetcher(
+        source.brokerId(), config.fetching(), leader, throttle, steps, shared);
   }
 
   /** A new connection for read points, which is opened with its first request. */

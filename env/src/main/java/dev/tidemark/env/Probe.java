@@ -75,6 +75,8 @@ public enum Probe {
   FETCH_READS_AHEAD,
   /** A follower has dropped a response, so its leader returns to the requested offset. */
   READ_AHEAD_REWOUND,
+  /** A follower leaves part of a Fetch response for a later event. */
+  FETCH_RESPONSE_IN_STEPS,
   /** An acks=all write is rejected because the partition is under min ISR. */
   TOO_FEW_IN_SYNC,
   /** A write that waits for replication fails because the ISR has shrunk below min ISR. */

@@ -29,6 +29,7 @@ final class DrawnConfigs {
           "tidemark.log.writeback.bytes 3000 20000",
           "tidemark.lost.tail.max.bytes 0 2000",
           "tidemark.read.wait.ms 0 500",
+          "tidemark.replica.fetch.buffer.bytes 0 2000",
           "tidemark.replica.fetch.max.in.flight 1 3 64",
           "tidemark.replica.hw.linger.ms 0 200",
           "tidemark.replica.lag.max.offsets 500 2000",

@@ -147,6 +147,8 @@ final class ClusterLayout {
     all.put("replica.fetch.backoff.ms", "10");
     // Holds and steps edit one response at a time.
     all.put("tidemark.replica.fetch.max.in.flight", "1");
+    // A follower must not go on appending after a hold or step has returned.
+    all.put("tidemark.replica.fetch.buffer.bytes", "0");
     // What a simulated power loss takes must not depend on how much a test has written.
     all.put("tidemark.log.writeback.bytes", "0");
     // Tests that advance time rely on these values, and a test JVM has longer pauses than a server.

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
 import java.util.concurrent.Future;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 
 @Tidemark(brokers = 3, topics = "orders")
@@ -45,5 +47,33 @@ class HeldFollowerIT {
     assertThat(cluster.state("steps", 0).replica(held)).isEqualTo(new ReplicaState(held, 1, 0));
     cluster.release(held);
     cluster.await("steps", 0, PartitionState::isReplicated);
+  }
+
+  @Test
+  void aStepAppliesAllPartitionsOfAResponse() throws Exception {
+    int partitions = 600;
+    try (TidemarkCluster pair = TidemarkCluster.builder().brokers(2).start();
+        var producer =
+            new KafkaProducer<>(
+                Map.of("bootstrap.servers", pair.bootstrapServers(), "acks", "1"),
+                new StringSerializer(),
+                new StringSerializer())) {
+      pair.createTopic("wide", partitions, 2, Map.of());
+      int last = partitions - 1;
+      int held = pair.state("wide", last).followers().get(0);
+      producer.send(new ProducerRecord<>("wide", last, "k", "first")).get();
+      pair.await("wide", last, state -> state.replica(held).highWatermark() == 1);
+      pair.hold(held);
+      for (int i = 0; i < last; i++) {
+        var unused = producer.send(new ProducerRecord<>("wide", i, "k", "v"));
+      }
+      producer.flush();
+      producer.send(new ProducerRecord<>("wide", last, "k", "second")).get();
+
+      pair.step(held); // the response that was sent before most of the writes
+      pair.step(held);
+
+      assertThat(pair.state("wide", last).replica(held).logEndOffset()).isEqualTo(2);
+    }
   }
 }

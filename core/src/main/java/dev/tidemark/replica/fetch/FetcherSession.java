@@ -18,7 +18,6 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchRequestData.ForgottenTopic;
-import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.requests.FetchMetadata;
 import org.jspecify.annotations.Nullable;
 
@@ -167,12 +166,12 @@ final class FetcherSession {
   }
 
   /** Call after processing a response without a top-level error. */
-  void onResponse(FetchResponseData response) {
+  void onResponse(int sessionId) {
     replaced.poll();
-    if (response.sessionId() == FetchMetadata.INVALID_SESSION_ID) {
+    if (sessionId == FetchMetadata.INVALID_SESSION_ID) {
       restart();
     } else if (next.isFull()) {
-      next = FetchMetadata.newIncremental(response.sessionId());
+      next = FetchMetadata.newIncremental(sessionId);
     }
   }
 

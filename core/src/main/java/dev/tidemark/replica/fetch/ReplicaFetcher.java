@@ -16,10 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.ReplicaState;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchResponse;
@@ -59,6 +59,7 @@ public final class ReplicaFetcher {
   private final ThrottledFollowers throttled;
   private final PacedMoves moves;
   private final RequestsInFlight inFlight;
+  private final ReceivedResponses received;
   private final Runnable sendLater = this::maybeSend;
 
   /** Lets a poll notice that another request was sent meanwhile. */
@@ -66,9 +67,6 @@ public final class ReplicaFetcher {
 
   /** No request is sent while followers keep more than a full response in memory. */
   private long bytesAwaitingRolls;
-
-  /** A request sent meanwhile would replace the positions that the response is checked against. */
-  private boolean isProcessingResponse;
 
   private boolean backingOff;
   private boolean isPollScheduled;
@@ -81,12 +79,15 @@ public final class ReplicaFetcher {
       ReplicaFetcherConfig config,
       LeaderConnection connection,
       FollowerThrottle throttle,
+      StepBudget steps,
       ReplicaContext context) {
     this.leaderId = leaderId;
     this.config = config;
     this.connection = connection;
     this.context = context;
     this.inFlight = new RequestsInFlight(config, context);
+    this.received =
+        new ReceivedResponses(config.maxBytes(), steps, context, new ResponseListener());
     // A follower that leaves the session after each response would drop what was read ahead.
     this.session =
         new FetcherSession(
@@ -159,7 +160,7 @@ public final class ReplicaFetcher {
   /** Ends all fetching. */
   public void stop() {
     stopped = true;
-    inFlight.abandon();
+    abandonRequests();
     throttled.stop();
     connection.drop();
     followers.values().forEach(state -> state.follower.setStepListener(() -> {}));
@@ -194,7 +195,8 @@ public final class ReplicaFetcher {
   private boolean maySend() {
     return !stopped
         && !backingOff
-        && !isProcessingResponse
+        // A request would replace the positions that these responses are checked against.
+        && received.isEmpty()
         && (inFlight.isEmpty() || session.isIncremental(context.brokers().ownEpoch()))
         && inFlight.hasRoom(session.hasChanges(), sendLater);
   }
@@ -268,9 +270,14 @@ public final class ReplicaFetcher {
   private void onFailure(String reason) {
     LOG.warn(
         "Fetch from broker {} failed; retrying in {} ms: {}", leaderId, config.backoffMs(), reason);
-    inFlight.abandon();
+    abandonRequests();
     session.restart();
     backOffAll();
+  }
+
+  private void abandonRequests() {
+    inFlight.abandon();
+    received.clear();
   }
 
   private void backOffAll() {
@@ -312,7 +319,7 @@ public final class ReplicaFetcher {
     }
     LOG.info("Starting a new fetch session with broker {}: {}", leaderId, error);
     sessionLostBefore = true;
-    inFlight.abandon();
+    abandonRequests();
     session.onSessionLost();
     maybeSend();
   }
@@ -320,43 +327,45 @@ public final class ReplicaFetcher {
   private void onResponse(FetchResponseData response) {
     inFlight.onResponse(response);
     sessionLostBefore = false;
-    isProcessingResponse = true;
-    boolean isProcessed = false;
-    try {
-      processPartitions(response);
-      isProcessed = true;
-    } finally {
-      isProcessingResponse = false;
-      session.onResponse(response);
-      if (!isProcessed) {
-        onFailure("its response could not be processed");
-      }
-    }
-    maybeSend();
+    received.add(response);
   }
 
-  private void processPartitions(FetchResponseData response) {
-    for (FetchableTopicResponse topic : response.responses()) {
-      for (PartitionData data : topic.partitions()) {
-        FollowerFetchState state = session.find(topic.topicId(), data.partitionIndex());
-        FetchPosition requested = state == null ? null : session.requestedPosition(state);
-        if (state != null && requested != null) {
-          FetchPosition sentPosition = ReplicaFetchFields.readPositionIn(data, requested);
-          int bytes = FetchResponse.recordsSize(data);
-          throttled.record(state, bytes);
-          state.onResponse(Errors.forCode(data.errorCode()));
-          // After an exception it goes last, so that it cannot keep the others from their records.
-          FollowerStep step = FollowerStep.BACK_OFF;
-          try {
-            step = process(state.follower, sentPosition, data);
-            if (data.errorCode() == Errors.NONE.code()) {
-              moves.onFetched(state, sentPosition.fetchOffset(), data.highWatermark(), bytes);
-            }
-          } finally {
-            applyStep(state, step);
-          }
-        }
+  private final class ResponseListener implements ReceivedResponses.Listener {
+    @Override
+    public void onPartition(Uuid topicId, PartitionData data) {
+      FollowerFetchState state = session.find(topicId, data.partitionIndex());
+      FetchPosition requested = state == null ? null : session.requestedPosition(state);
+      if (state != null && requested != null) {
+        processPartition(state, ReplicaFetchFields.readPositionIn(data, requested), data);
       }
+    }
+
+    @Override
+    public void onProcessed(int sessionId) {
+      session.onResponse(sessionId);
+      maybeSend();
+    }
+
+    @Override
+    public void onException() {
+      onFailure("its response could not be processed");
+    }
+  }
+
+  private void processPartition(
+      FollowerFetchState state, FetchPosition sentPosition, PartitionData data) {
+    int bytes = FetchResponse.recordsSize(data);
+    throttled.record(state, bytes);
+    state.onResponse(Errors.forCode(data.errorCode()));
+    // After an exception it goes last, so that it cannot keep the others from their records.
+    FollowerStep step = FollowerStep.BACK_OFF;
+    try {
+      step = process(state.follower, sentPosition, data);
+      if (data.errorCode() == Errors.NONE.code()) {
+        moves.onFetched(state, sentPosition.fetchOffset(), data.highWatermark(), bytes);
+      }
+    } finally {
+      applyStep(state, step);
     }
   }
 

@@ -55,8 +55,7 @@ class CommitsBesideBacklogTest {
       brokers.followerSettings = i == 0 && load.syncs ? usual.withFlushMessages(1) : usual;
       brokers.addPartition();
     }
-    new ReplicaFetcher(1, config, wire, brokers.followerThrottle(), brokers.context(2))
-        .add(brokers.followers);
+    brokers.newFetcher(config, wire).add(brokers.followers);
     brokers.timers.advanceMs(8_000);
     for (int i = 0; i < load.roundTrips * 11_000 / load.backlogBatchKb; i++) {
       brokers.produce(1 + i % load.backlogs, value(load.backlogBatchKb));

@@ -48,8 +48,7 @@ class FetchHistoryTest {
               new ReplicaRounds(brokers.context(1).clock(), timers));
       wire = new Wire(brokers, session);
       wire.oneWayMs = random.chance(50) ? Wire.LATENCY_MS : 2 + random.nextInt(15);
-      fetcher =
-          new ReplicaFetcher(1, fetching, wire, brokers.followerThrottle(), brokers.context(2));
+      fetcher = brokers.newFetcher(fetching, wire);
       for (int i = 0; i < PARTITIONS; i++) {
         fetcher.add(brokers.addPartition());
       }

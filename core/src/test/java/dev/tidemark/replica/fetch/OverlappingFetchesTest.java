@@ -39,7 +39,7 @@ class OverlappingFetchesTest {
       var config =
           new ReplicaFetcherConfig(
               500, 1, 10 * PARTITION_BYTES, PARTITION_BYTES, 100, 30_000, maxInFlight);
-      fetcher = new ReplicaFetcher(1, config, wire, brokers.followerThrottle(), brokers.context(2));
+      fetcher = brokers.newFetcher(config, wire);
     }
 
     Zones start() throws IOException {

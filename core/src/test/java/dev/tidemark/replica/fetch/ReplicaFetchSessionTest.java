@@ -56,7 +56,7 @@ class ReplicaFetchSessionTest {
         new ReplicaFetchSession(
             source, serving, brokers.leaderThrottle, brokers.context(1), rounds);
     wire = new Wire(brokers, session);
-    fetcher = new ReplicaFetcher(1, fetching, wire, brokers.followerThrottle(), brokers.context(2));
+    fetcher = brokers.newFetcher(fetching, wire);
     for (int i = 0; i < partitions; i++) {
       fetcher.add(brokers.addPartition());
     }

@@ -24,7 +24,7 @@ class ReplicaFetcherTest {
   private ReplicaFetcher fetcher;
 
   private void start(int partitions) throws IOException {
-    fetcher = new ReplicaFetcher(1, CONFIG, leader, brokers.followerThrottle(), brokers.context(2));
+    fetcher = brokers.newFetcher(CONFIG, leader);
     for (int i = 0; i < partitions; i++) {
       fetcher.add(brokers.addPartition());
     }

@@ -34,7 +34,7 @@ class ThrottledFollowerTest {
   }
 
   private ReplicaFetcher newFetcher(FakeLeader from) {
-    return new ReplicaFetcher(1, CONFIG, from, brokers.followerThrottle(), brokers.context(2));
+    return brokers.newFetcher(CONFIG, from);
   }
 
   private void add() throws IOException {

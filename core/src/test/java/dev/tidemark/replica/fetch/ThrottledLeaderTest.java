@@ -48,12 +48,8 @@ class ThrottledLeaderTest {
             new ReplicaRounds(brokers.context(1).clock(), brokers.context(1).timers()));
     wire = new Wire(brokers, session);
     ReplicaFetcher fetcher =
-        new ReplicaFetcher(
-            1,
-            new ReplicaFetcherConfig(maxWaitMs, 1, 10 << 20, 1 << 20, 1000, 30_000, 10),
-            wire,
-            brokers.followerThrottle(),
-            brokers.context(2));
+        brokers.newFetcher(
+            new ReplicaFetcherConfig(maxWaitMs, 1, 10 << 20, 1 << 20, 1000, 30_000, 10), wire);
     for (int i = 0; i < partitions; i++) {
       var unused = brokers.addPartition();
       brokers.commitIsr(i, LEADER_ONLY);

@@ -44,6 +44,7 @@ final class TwoBrokers {
   final List<IsrProposal> proposals = new ArrayList<>();
   final List<PartitionFollower> followers = new ArrayList<>();
   final PageCache leaderCache = new PageCache();
+  private final StepBudget steps = new StepBudget(24 << 20);
   private final VirtualDisk leaderDisk = new VirtualDisk(1);
   final VirtualDisk followerDisk = new VirtualDisk(2);
   final ReplicationThrottle leaderThrottle = new ReplicationThrottle(QuotaWindow.defaults());
@@ -99,6 +100,10 @@ final class TwoBrokers {
           }
         };
     return new ReplicaFetchSession(source, config, leaderThrottle, context(1), rounds);
+  }
+
+  ReplicaFetcher newFetcher(ReplicaFetcherConfig config, LeaderConnection leader) {
+    return new ReplicaFetcher(1, config, leader, followerThrottle(), steps, context(2));
   }
 
   /** The throttle of the followers on broker 2, whose metadata is as recent as the leader's. */

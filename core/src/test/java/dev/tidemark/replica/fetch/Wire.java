@@ -98,6 +98,7 @@ final class Wire implements LeaderConnection {
             inFlight--;
             beforeDelivery.accept(received);
             reply.onReply(Errors.NONE, received);
+            frame.put(0, new byte[frame.limit()]); // the transport reuses its buffers
           }
         });
   }

@@ -89,6 +89,7 @@ public final class OutsideFollower implements AutoCloseable {
                 5_000,
                 1 << 20,
                 0,
+                0,
                 false),
             new SharedThrottles(QuotaWindow.defaults(), Map.of()),
             ReplicaRepairs.NONE);

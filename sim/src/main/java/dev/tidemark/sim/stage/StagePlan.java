@@ -44,6 +44,7 @@ public record StagePlan(
     all.forEach(broker -> broker.putIfAbsent("tidemark.leader.lease", "strict"));
     // They also count Fetch responses and their round trips.
     all.forEach(broker -> broker.putIfAbsent("tidemark.replica.fetch.max.in.flight", "1"));
+    all.forEach(broker -> broker.putIfAbsent("tidemark.replica.fetch.buffer.bytes", "0"));
     if (all.size() == 1) {
       // A scenario cannot move the controller's clock, so a single broker's stands for the time.
 
