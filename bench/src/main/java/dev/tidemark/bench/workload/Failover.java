@@ -32,9 +32,11 @@ final class Failover extends Workload {
       int victim = cluster.next(cluster.activeController());
       trial.record("Write pause, leader killed, s", pauseSeconds(trial, victim));
     }
-    trial.record(
-        "The same if it is the active controller, s",
-        pauseSeconds(trial, cluster.activeController()));
+    for (int round = 0; round < trial.sizing.rounds(3); round++) {
+      trial.record(
+          "The same if it is the active controller, s",
+          pauseSeconds(trial, cluster.activeController()));
+    }
   }
 
   private static double pauseSeconds(Trial trial, int victim) throws Exception {

@@ -32,7 +32,7 @@ final class Zones extends Workload {
         Three nodes, and then the relay, replicate through a proxy that adds a round trip of 2 or
         20 ms. Clients and controllers are not delayed. 50 connections send 500 records of 1 KiB a
         second to one partition for 5 s. Then 32 connections send it requests of 126 such records
-        at full speed, for 5 s or 512 MB. Each load has three rounds on the nodes.
+        at full speed, for 5 s or 512 MB. Each load has three rounds.
         """);
   }
 
@@ -94,15 +94,22 @@ final class Zones extends Workload {
     double seconds = trial.sizing.seconds(SECONDS);
     Topic topic = relay.topic(1);
     Batch batch = Batch.of(126, 1024, "none");
-    long startNs = System.nanoTime();
-    long records =
-        Streams.relay(
-            topic, batch, BULK_CONNECTIONS, IN_FLIGHT, seconds, trial.sizing.count(BULK_RECORDS));
-    recordRate(trial, name, records, startNs);
-    relay.purge(records / batch.count() * batch.frameBytes(topic));
-    OfferedLoad.Outcome paced = PACED.relay(topic, seconds);
-    recordLatency(trial, name, paced);
-    relay.purge(paced.acknowledged() * PACED.batch().frameBytes(topic));
+    // Round 0 is the warm-up.
+    for (int round = 0; round <= trial.sizing.rounds(3); round++) {
+      long startNs = System.nanoTime();
+      long records =
+          Streams.relay(
+              topic, batch, BULK_CONNECTIONS, IN_FLIGHT, seconds, trial.sizing.count(BULK_RECORDS));
+      if (round > 0) {
+        recordRate(trial, name, records, startNs);
+      }
+      relay.purge(records / batch.count() * batch.frameBytes(topic));
+      OfferedLoad.Outcome paced = PACED.relay(topic, seconds);
+      if (round > 0) {
+        recordLatency(trial, name, paced);
+      }
+      relay.purge(paced.acknowledged() * PACED.batch().frameBytes(topic));
+    }
   }
 
   private static void recordLatency(Trial trial, String name, OfferedLoad.Outcome outcome) {
