@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the records of a partition in a Fetch response as bytes. */
@@ -17,5 +18,13 @@ public final class FetchedPartitionData {
     return records == null || records.sizeInBytes() == 0
         ? null
         : ((MemoryRecords) records).buffer();
+  }
+
+  /** Replaces the records with a copy in the heap, which outlasts the response's frame. */
+  public static void copyRecords(PartitionData data) {
+    ByteBuffer records = recordsOf(data);
+    if (records != null) {
+      data.setRecords(MemoryRecords.readableRecords(ByteBuffer.wrap(Utils.toArray(records))));
+    }
   }
 }

@@ -5,14 +5,11 @@ import dev.tidemark.env.Timers;
 import dev.tidemark.protocol.FetchedPartitionData;
 import dev.tidemark.replica.ReplicaContext;
 import dev.tidemark.shard.Failures;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.FetchResponse;
-import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,7 +73,7 @@ final class ReceivedResponses {
       if (responses.size() == 1 || !budget.tryReserve(this, remainingBytes)) {
         runStep();
       }
-      response.remaining.forEach(part -> copyRecords(part.data));
+      response.remaining.forEach(part -> FetchedPartitionData.copyRecords(part.data));
       isAdded = true;
     } finally {
       if (!isAdded) {
@@ -95,13 +92,6 @@ final class ReceivedResponses {
     }
     responses.add(response);
     return response;
-  }
-
-  private static void copyRecords(PartitionData data) {
-    ByteBuffer records = FetchedPartitionData.recordsOf(data);
-    if (records != null) {
-      data.setRecords(MemoryRecords.readableRecords(ByteBuffer.wrap(Utils.toArray(records))));
-    }
   }
 
   /** A step continues past its end until the remaining records fit the budget. */
