@@ -242,7 +242,7 @@ public final class BrokerConfig implements ConfigValues {
             : get(SupportedConfigs.REPLICA_HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS),
         get(SupportedConfigs.TIDEMARK_LOST_TAIL_MAX_BYTES),
         get(SupportedConfigs.TIDEMARK_LOG_WRITEBACK_BYTES),
-        bufferBytes < 0 ? heap.fetchBufferBytes() : bufferBytes,
+        heap.fetchBufferBytes(bufferBytes),
         cluster().isStandalone());
   }
 

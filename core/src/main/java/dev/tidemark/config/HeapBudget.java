@@ -1,5 +1,9 @@
 package dev.tidemark.config;
 
+import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * Divides the heap among the kinds of state that clients and configs can grow. A sixteenth remains
  * for metadata, partitions and requests.
@@ -10,6 +14,7 @@ public record HeapBudget(long maxBytes) {
   /** For simulations, which must not depend on the JVM that runs them. */
   public static final HeapBudget UNLIMITED = new HeapBudget(Long.MAX_VALUE);
 
+  private static final Logger LOG = LoggerFactory.getLogger(HeapBudget.class);
   private static final int PRODUCER_BYTES = 256;
 
   private static final int HEAP_BYTES_PER_OPEN_LOG = 64 << 10;
@@ -44,8 +49,10 @@ public record HeapBudget(long maxBytes) {
   }
 
   /** Held only while a Fetch response is being appended, so it counts among the requests. */
-  long fetchBufferBytes() {
-    return maxBytes / 20;
+  long fetchBufferBytes(long configured) {
+    return configured < 0
+        ? maxBytes / 20
+        : cap(SupportedConfigs.TIDEMARK_REPLICA_FETCH_BUFFER_BYTES, configured, maxBytes / 4);
   }
 
   long dedupeBufferBytes() {
@@ -54,5 +61,17 @@ public record HeapBudget(long maxBytes) {
 
   long cleanerIoBufferBytes() {
     return maxBytes / 64;
+  }
+
+  /** Warns if the value that it lowers is not the default. */
+  static long cap(ConfigDefinition<? extends Number> config, long bytes, long maxBytes) {
+    if (bytes > maxBytes && bytes != Objects.requireNonNull(config.defaultValue()).longValue()) {
+      LOG.warn(
+          "{}={} does not fit the heap and is capped at {}. Raise -Xmx in TIDEMARK_HEAP_OPTS.",
+          config.name(),
+          bytes,
+          maxBytes);
+    }
+    return Math.min(bytes, maxBytes);
   }
 }

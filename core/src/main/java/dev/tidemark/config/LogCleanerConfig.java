@@ -1,10 +1,6 @@
 package dev.tidemark.config;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.tidemark.log.cleaner.CleanerBounds;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The configs of the log cleaner.
@@ -16,8 +12,6 @@ import org.slf4j.LoggerFactory;
  */
 public record LogCleanerConfig(
     boolean enabled, long backoffMs, double maxBytesPerSecond, CleanerBounds bounds) {
-
-  private static final Logger LOG = LoggerFactory.getLogger(LogCleanerConfig.class);
 
   public static LogCleanerConfig of(ConfigValues values) {
     return new LogCleanerConfig(
@@ -33,12 +27,12 @@ public record LogCleanerConfig(
   /** Caps the buffers to fit the heap. Smaller buffers only make compaction take more passes. */
   public LogCleanerConfig cappedBy(HeapBudget heap) {
     long dedupeBytes =
-        cap(
+        HeapBudget.cap(
             SupportedConfigs.LOG_CLEANER_DEDUPE_BUFFER_SIZE,
             bounds.dedupeBufferBytes(),
             heap.dedupeBufferBytes());
     long ioBytes =
-        cap(
+        HeapBudget.cap(
             SupportedConfigs.LOG_CLEANER_IO_BUFFER_SIZE,
             bounds.ioBufferBytes(),
             heap.cleanerIoBufferBytes());
@@ -47,16 +41,5 @@ public record LogCleanerConfig(
         backoffMs,
         maxBytesPerSecond,
         new CleanerBounds(dedupeBytes, bounds.loadFactor(), (int) ioBytes));
-  }
-
-  private static long cap(ConfigDefinition<? extends Number> config, long bytes, long maxBytes) {
-    if (bytes > maxBytes && bytes != requireNonNull(config.defaultValue()).longValue()) {
-      LOG.warn(
-          "{}={} does not fit the heap and is capped at {}. Raise -Xmx in TIDEMARK_HEAP_OPTS.",
-          config.name(),
-          bytes,
-          maxBytes);
-    }
-    return Math.min(bytes, maxBytes);
   }
 }

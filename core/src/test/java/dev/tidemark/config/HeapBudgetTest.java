@@ -9,6 +9,7 @@ import dev.tidemark.node.SimClient;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualDisk;
 import java.io.IOException;
+import java.util.Map;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
@@ -69,5 +70,18 @@ class HeapBudgetTest {
     broker.advanceMs(200_000);
     assertThat(produce(0, max, 0)).isEqualTo(Errors.NONE);
     assertThat(broker.leader("t").log().producers().contains(1)).isTrue();
+  }
+
+  @Test
+  void theFetchBufferFollowsTheHeapAndCannotExhaustIt() {
+    assertThat(fetchBufferBytes(-1)).isEqualTo(5 << 10);
+    assertThat(fetchBufferBytes(0)).isZero();
+    assertThat(fetchBufferBytes(10 << 10)).isEqualTo(10 << 10);
+    assertThat(fetchBufferBytes(1 << 30)).isEqualTo(25 << 10);
+  }
+
+  private long fetchBufferBytes(long configured) {
+    var properties = Map.of("tidemark.replica.fetch.buffer.bytes", String.valueOf(configured));
+    return BrokerConfig.parse(properties, heap).replication("PLAINTEXT").fetchBufferBytes();
   }
 }
