@@ -25,7 +25,7 @@ public final class Rows {
 
   /** In MB/s. */
   public static final List<Integer> OFFERED_RATES =
-      List.of(10, 20, 30, 40, 60, 80, 120, 160, 240, 320, 480, 640, 960);
+      List.of(2, 5, 10, 20, 30, 40, 60, 80, 120, 160, 240, 320, 480, 640, 960);
 
   private Rows() {}
 

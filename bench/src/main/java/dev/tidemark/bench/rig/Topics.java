@@ -111,9 +111,18 @@ public record Topics(Cluster cluster) {
 
   /** Returns the sum of the high watermarks. */
   public long records(Topic topic) throws Exception {
-    Map<TopicPartition, OffsetSpec> latest = new HashMap<>();
-    topic.partitions().forEach(partition -> latest.put(partition, OffsetSpec.latest()));
-    return cluster.admin().listOffsets(latest).all().get().values().stream()
+    return sumOfOffsets(topic, OffsetSpec.latest());
+  }
+
+  /** Returns the sum of the log start offsets. */
+  public long deletedRecords(Topic topic) throws Exception {
+    return sumOfOffsets(topic, OffsetSpec.earliest());
+  }
+
+  private long sumOfOffsets(Topic topic, OffsetSpec spec) throws Exception {
+    Map<TopicPartition, OffsetSpec> specs = new HashMap<>();
+    topic.partitions().forEach(partition -> specs.put(partition, spec));
+    return cluster.admin().listOffsets(specs).all().get().values().stream()
         .mapToLong(info -> info.offset())
         .sum();
   }

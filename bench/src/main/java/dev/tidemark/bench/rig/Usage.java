@@ -65,6 +65,11 @@ public record Usage(
     return 100 * cpuSeconds / seconds;
   }
 
+  /** Returns the JIT compilers' part of the CPU time, from 0 to 1. */
+  public double jitShare() {
+    return jitSeconds / Math.max(1 / TICKS_PER_SECOND, cpuSeconds);
+  }
+
   public double stealPercentOfCore() {
     return 100 * stealSeconds / seconds;
   }

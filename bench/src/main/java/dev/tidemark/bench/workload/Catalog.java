@@ -17,13 +17,14 @@ public final class Catalog {
   public static final List<Workload> ALL =
       List.of(
           new Startup("startup", THREE),
-          new Sustained(),
-          new Hold(),
           new Throughput("throughput", THREE, WriteLoad.UNBATCHED, WriteLoad.BATCHED),
           new PhysicalLimit(),
           new Throughput("batches", THREE, WriteLoad.SMALL, WriteLoad.LZ4),
           new Latency("latency", THREE, 60),
           new Consume("consume", THREE),
+          // After latency, which the deletion of their many gigabytes would disturb.
+          new Sustained(),
+          new Hold(),
           new SyncedWrites(),
           RoundRobin.inPageCache(),
           RoundRobin.sustained(),

@@ -28,7 +28,8 @@ final class Hold extends Workload {
     double highest = trial.baselineFigure(Rows.SUSTAINED, Rows.HIGHEST_RATE).orElse(0);
     double rate = highest > 0 ? highest / 2 : Rows.OFFERED_RATES.get(0);
     double seconds = trial.sizing.seconds(SECONDS);
-    SustainedTopics.Phase phase = new SustainedTopics(trial).offer(rate, seconds);
+    SustainedTopics topics = new SustainedTopics(trial, rate);
+    SustainedTopics.Phase phase = topics.measure(rate, seconds);
     double[] allMs = phase.outcome().latenciesMs();
     Samples samples = new Samples(allMs);
     trial.record(Rows.HELD_RATE, rate);
@@ -38,11 +39,9 @@ final class Hold extends Workload {
     trial.record("p99.9, ms", samples.percentile(99.9));
     trial.record("Maximum, ms", samples.percentile(100));
     trial.record("CPU, % of a core", phase.used().percentOfCore());
-    trial.record(
-        "JIT compilers, % of that",
-        100 * phase.used().jitSeconds() / Math.max(0.01, phase.used().cpuSeconds()));
+    trial.record("JIT compilers, % of that", 100 * phase.used().jitShare());
     trial.record("RSS, MB", phase.used().rssBytes() / 1e6);
-    trial.record("Read from the disk, MB/s", phase.diskReadRate());
+    topics.recordRetention();
     trial.record("Steal time, % of a core", phase.used().stealPercentOfCore());
     int size = Math.max(1, allMs.length / WINDOWS);
     for (int from = 0; from + size <= allMs.length; from += size) {

@@ -49,13 +49,20 @@ final class Latency extends Workload {
     Topic topic = cluster.topics().create(1);
     // Warm up with a paced writer too, because it exercises other code paths in the broker than an
     // unthrottled one.
-    double[] discardedMs =
-        PacedWriter.latenciesMs(topic, RECORDS_PER_SECOND, () -> trial.observe(cluster, 3));
+    Callable<Double> round =
+        () -> {
+          var unused =
+              PacedWriter.latenciesMs(topic, RECORDS_PER_SECOND, () -> trial.observe(cluster, 3));
+          return (double) RECORDS_PER_SECOND;
+        };
+    var unused = round.call(); // every new topic needs one, even on a warm cluster
+    WarmUp.untilSteady(trial, cluster, "The paced load", 40, round);
+    long earlier = cluster.topics().records(topic);
     Usage before = cluster.usage();
     double[] latenciesMs = PacedWriter.latenciesMs(topic, RECORDS_PER_SECOND, meanwhile);
     Instant end = Instant.now();
     Usage used = cluster.usage().since(before);
-    cluster.topics().requireRecords(topic, 1L + discardedMs.length + latenciesMs.length);
+    cluster.topics().requireRecords(topic, earlier + latenciesMs.length);
     cluster.topics().delete(topic);
     Samples samples = new Samples(latenciesMs);
     trial.record("Write latency p50, ms", samples.percentile(50));
@@ -63,6 +70,7 @@ final class Latency extends Workload {
     trial.record("Write latency p99.9, ms", samples.percentile(99.9));
     recordPauses(trial, latenciesMs, end);
     trial.record("Steal time, % of a core", used.stealPercentOfCore());
+    trial.record("JIT compilers, % of the CPU", 100 * used.jitShare());
     return used.microsWithoutJit(latenciesMs.length);
   }
 

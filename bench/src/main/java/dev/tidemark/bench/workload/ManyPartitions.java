@@ -27,7 +27,9 @@ final class ManyPartitions extends Workload {
         String.format(
             Locale.ROOT,
             "Three new nodes with %,d partitions, created %,d at a time. After 90 s of idling, a"
-                + " node that is not the active controller gets `kill -9` and is restarted.",
+                + " node that is not the active controller gets `kill -9` and is restarted. With"
+                + " `--rounds`, that is repeated 5 s after a write to every partition, and then"
+                + " done once to the active controller.",
             count,
             PARTITIONS_PER_TOPIC));
     this.standardCount = count;
@@ -53,32 +55,51 @@ final class ManyPartitions extends Workload {
     trial.record("Idle RSS, MB", idle.rssBytes() / 1e6);
     trial.record("Idle CPU, % of a core", idle.percentOfCore());
 
-    failOver(trial, cluster, all);
-    for (int round = 1; round < trial.sizing.rounds(1); round++) {
-      cluster.admin().electLeaders(ElectionType.PREFERRED, null).partitions().get();
-      topics.writeToEach(all, 1, 0);
-      Trial.sleep(SETTLE_SECONDS);
-      failOver(trial, cluster, all);
+    int rounds = trial.sizing.rounds(1);
+    for (int round = 0; round < rounds; round++) {
+      int controller = cluster.activeController();
+      int victim = cluster.next(controller);
+      Outcome outcome = failOver(cluster, all, victim, controller);
+      trial.record(Rows.MANY_PARTITIONS_FAILOVER, outcome.seconds);
+      trial.record("Partitions that it led", outcome.partitions);
+      trial.record("CPU of the other nodes meanwhile, s", outcome.used.cpuSeconds());
+      trial.record("JIT compilers, % of that", 100 * outcome.used.jitShare());
+      if (outcome.used.jitShare() <= WarmUp.MAX_JIT_SHARE) {
+        trial.record("Failover in the warm rounds, s", outcome.seconds);
+      }
+
+      topics.awaitIsr(all, controller, 2);
+      startNs = System.nanoTime();
+      cluster.launch(victim);
+      topics.awaitIsr(all, controller, 3);
+      trial.record("Restart until every ISR is full, s", Trial.secondsSince(startNs));
+      if (rounds > 1) {
+        cluster.admin().electLeaders(ElectionType.PREFERRED, null).partitions().get();
+        topics.writeToEach(all, 1, 0);
+        Trial.sleep(SETTLE_SECONDS);
+      }
+    }
+    if (rounds > 1) {
+      int controller = cluster.activeController();
+      trial.record(
+          "Failover of the active controller, s",
+          failOver(cluster, all, controller, cluster.next(controller)).seconds);
     }
   }
 
-  private static void failOver(Trial trial, Cluster cluster, Set<TopicPartition> all)
-      throws Exception {
+  private record Outcome(int partitions, double seconds, Usage used) {}
+
+  private static Outcome failOver(
+      Cluster cluster, Set<TopicPartition> all, int victim, int survivor) throws Exception {
     Topics topics = cluster.topics();
-    int survivor = cluster.activeController();
-    int victim = cluster.next(survivor);
     topics.awaitIsr(all, survivor, 3);
     Set<TopicPartition> led =
         Objects.requireNonNull(
             topics.byLeader(all, survivor).get(victim), "The node leads nothing");
     long startNs = System.nanoTime();
     cluster.kill(victim);
+    Usage before = cluster.usage();
     topics.writeToEach(led, survivor, victim);
-    trial.record(Rows.MANY_PARTITIONS_FAILOVER, Trial.secondsSince(startNs));
-    topics.awaitIsr(all, survivor, 2);
-    startNs = System.nanoTime();
-    cluster.launch(victim);
-    topics.awaitIsr(all, survivor, 3);
-    trial.record("Restart until every ISR is full, s", Trial.secondsSince(startNs));
+    return new Outcome(led.size(), Trial.secondsSince(startNs), cluster.usage().since(before));
   }
 }

@@ -20,16 +20,16 @@ final class Sustained extends Workload {
 
   @Override
   void run(Trial trial) throws Exception {
-    SustainedTopics topics = new SustainedTopics(trial);
+    SustainedTopics topics = new SustainedTopics(trial, Rows.OFFERED_RATES.get(0));
     int highest = 0;
     for (int rate : Rows.OFFERED_RATES) {
-      SustainedTopics.Phase phase = topics.offer(rate, trial.sizing.seconds(STEP_SECONDS));
+      SustainedTopics.Phase phase = topics.measure(rate, trial.sizing.seconds(STEP_SECONDS));
       Samples samples = new Samples(phase.outcome().latenciesMs());
       trial.record(Rows.stepLatency(rate, 50), samples.percentile(50));
       trial.record(Rows.stepLatency(rate, 99), samples.percentile(99));
       trial.record(rate + " MB/s, CPU, % of a core", phase.used().percentOfCore());
       trial.record("Steal time, % of a core", phase.used().stealPercentOfCore());
-      trial.record("Read from the disk, MB/s", phase.diskReadRate());
+
       highest = samples.percentile(99) < MAX_P99_MS ? rate : highest;
       if (samples.median() > MAX_P99_MS) {
         trial.record("Written when saturated, MB/s", phase.writeRate());
@@ -37,5 +37,6 @@ final class Sustained extends Workload {
       }
     }
     trial.record(Rows.HIGHEST_RATE, highest);
+    topics.recordRetention();
   }
 }

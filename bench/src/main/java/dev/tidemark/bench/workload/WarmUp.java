@@ -20,7 +20,7 @@ final class WarmUp {
   private static final double MAX_GAIN = 1.05;
 
   /** The largest share of the nodes' CPU time that the JIT compilers may use in a steady round. */
-  private static final double MAX_JIT_SHARE = 0.05;
+  static final double MAX_JIT_SHARE = 0.05;
 
   private WarmUp() {}
 
@@ -48,8 +48,7 @@ final class WarmUp {
     do {
       Usage before = cluster.usage();
       rates.add(round.call());
-      Usage used = cluster.usage().since(before);
-      jitShare = used.jitSeconds() / Math.max(0.01, used.cpuSeconds());
+      jitShare = cluster.usage().since(before).jitShare();
     } while (!isSteady(rates, jitShare) && Trial.secondsSince(startNs) < limit);
     trial.note(
         String.format(

@@ -19,6 +19,7 @@ final class Zones extends Workload {
   /** Kafka serves one request of a connection at a time, so each connection gets only a few. */
   private static final OfferedLoad PACED = new OfferedLoad(Batch.of(1, 1024, "none"), 50, 500);
 
+  private static final Batch BULK = Batch.of(126, 1024, "none");
   private static final int BULK_CONNECTIONS = 32;
   private static final int BULK_RECORDS = 500_000;
   private static final int IN_FLIGHT = 5;
@@ -73,37 +74,44 @@ final class Zones extends Workload {
     // A fetch session keeps its shortest round trip, so none may last until the next distance.
     cluster.topics().delete(paced);
 
-    Batch batch = Batch.of(126, 1024, "none");
-    // Round 0 warms up the code for large requests.
-    for (int round = 0; round <= rounds; round++) {
-      Topic topic = cluster.topics().create(1);
-
-      long startNs = System.nanoTime();
-      long records =
-          Streams.produce(
-              topic, batch, BULK_CONNECTIONS, IN_FLIGHT, seconds, trial.sizing.count(BULK_RECORDS));
-      if (round > 0) {
-        recordRate(trial, name, records, startNs);
-      }
-      cluster.topics().requireRecords(topic, records);
-      cluster.topics().purge(topic);
+    WarmUp.untilSteady(
+        trial, cluster, name + ", large requests", 30, () -> bulkRate(trial, cluster));
+    for (int round = 1; round <= rounds; round++) {
+      recordRate(trial, name, bulkRate(trial, cluster));
     }
+  }
+
+  /** Runs a round on a new topic, and returns its records per second. */
+  private static double bulkRate(Trial trial, Cluster cluster) throws Exception {
+    Topic topic = cluster.topics().create(1);
+    long startNs = System.nanoTime();
+    long records =
+        Streams.produce(
+            topic,
+            BULK,
+            BULK_CONNECTIONS,
+            IN_FLIGHT,
+            trial.sizing.seconds(SECONDS),
+            trial.sizing.count(BULK_RECORDS));
+    double rate = records / Trial.secondsSince(startNs);
+    cluster.topics().requireRecords(topic, records);
+    cluster.topics().purge(topic);
+    return rate;
   }
 
   private static void measure(Trial trial, Relay relay, String name) throws Exception {
     double seconds = trial.sizing.seconds(SECONDS);
     Topic topic = relay.topic(1);
-    Batch batch = Batch.of(126, 1024, "none");
     // Round 0 is the warm-up.
     for (int round = 0; round <= trial.sizing.rounds(3); round++) {
       long startNs = System.nanoTime();
       long records =
           Streams.relay(
-              topic, batch, BULK_CONNECTIONS, IN_FLIGHT, seconds, trial.sizing.count(BULK_RECORDS));
+              topic, BULK, BULK_CONNECTIONS, IN_FLIGHT, seconds, trial.sizing.count(BULK_RECORDS));
       if (round > 0) {
-        recordRate(trial, name, records, startNs);
+        recordRate(trial, name, records / Trial.secondsSince(startNs));
       }
-      relay.purge(records / batch.count() * batch.frameBytes(topic));
+      relay.purge(records / BULK.count() * BULK.frameBytes(topic));
       OfferedLoad.Outcome paced = PACED.relay(topic, seconds);
       if (round > 0) {
         recordLatency(trial, name, paced);
@@ -118,8 +126,7 @@ final class Zones extends Workload {
     trial.record(name + ", commit p99, ms", samples.percentile(99));
   }
 
-  private static void recordRate(Trial trial, String name, long records, long startNs) {
-    trial.record(
-        name + ", one partition, MB/s", records * 1024 / 1e6 / Trial.secondsSince(startNs));
+  private static void recordRate(Trial trial, String name, double recordsPerSecond) {
+    trial.record(name + ", one partition, MB/s", recordsPerSecond * 1024 / 1e6);
   }
 }
