@@ -12,6 +12,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** The latency and the CPU cost of a small, steady writer on an otherwise idle cluster. */
 final class Latency extends Workload {
@@ -47,22 +48,24 @@ final class Latency extends Workload {
     Cluster cluster = trial.cluster();
     WriteLoad.UNBATCHED.warmUp(trial, cluster, WriteLoad.UNBATCHED.title());
     Topic topic = cluster.topics().create(1);
+    AtomicLong earlierRecords = new AtomicLong(1);
     // Warm up with a paced writer too, because it exercises other code paths in the broker than an
     // unthrottled one.
     Callable<Double> round =
         () -> {
-          var unused =
+          double[] discardedMs =
               PacedWriter.latenciesMs(topic, RECORDS_PER_SECOND, () -> trial.observe(cluster, 3));
+          earlierRecords.addAndGet(discardedMs.length);
           return (double) RECORDS_PER_SECOND;
         };
     var unused = round.call(); // every new topic needs one, even on a warm cluster
     WarmUp.untilSteady(trial, cluster, "The paced load", 40, round);
-    long earlier = cluster.topics().records(topic);
+
     Usage before = cluster.usage();
     double[] latenciesMs = PacedWriter.latenciesMs(topic, RECORDS_PER_SECOND, meanwhile);
     Instant end = Instant.now();
     Usage used = cluster.usage().since(before);
-    cluster.topics().requireRecords(topic, earlier + latenciesMs.length);
+    cluster.topics().requireRecords(topic, earlierRecords.get() + latenciesMs.length);
     cluster.topics().delete(topic);
     Samples samples = new Samples(latenciesMs);
     trial.record("Write latency p50, ms", samples.percentile(50));
