@@ -1,5 +1,7 @@
 package dev.tidemark.log;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Specifies a digest of a log. Replicas with the same history compute the same sums. End offsets
  * are exclusive.
@@ -64,6 +66,24 @@ public record DigestQuery(
 
   public DigestQuery withHorizon(long newHorizon) {
     return new DigestQuery(kind, startOffset, endOffset, newHorizon, parts, compactedBelow);
+  }
+
+  // Java generates a record's methods at their first call, which for these components would stall
+  // the data shard of every replica at once.
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof DigestQuery query
+        && kind == query.kind
+        && startOffset == query.startOffset
+        && endOffset == query.endOffset
+        && horizon == query.horizon
+        && parts == query.parts
+        && compactedBelow == query.compactedBelow;
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * Long.hashCode(startOffset) + Long.hashCode(endOffset);
   }
 
   int partOf(long offset) {

@@ -49,6 +49,7 @@ public final class DigestScan {
   private long nextOffset;
   private long firstOffset;
   private long bytesRead;
+  private int batchesLeft;
   private boolean skipsRecords = true;
   private boolean isCompacted;
   private boolean hasHole;
@@ -125,8 +126,9 @@ public final class DigestScan {
     return rebuilds;
   }
 
-  /** Blocks. Empty if another step must follow. */
-  public Optional<RangeDigest> step() {
+  /** Blocks, and reads at most {@code maxBatches}. Empty if another step must follow. */
+  public Optional<RangeDigest> step(int maxBatches) {
+    batchesLeft = maxBatches;
     Optional<RangeDigest> result = view.read(this::step);
     return Objects.requireNonNullElse(result, Optional.of(RangeDigest.of(Status.UNAVAILABLE)));
   }
@@ -161,7 +163,7 @@ public final class DigestScan {
       position =
           nextOffset <= first.baseOffset() || first.size() == 0 ? 0 : first.positionOf(nextOffset);
     }
-    while (nextOffset < scanEndOffset && bytesRead < maxBytesRead) {
+    while (mayContinue(maxBytesRead)) {
       Segment segment = log.segments.get(segmentIndex);
       long segmentEnd = log.segments.endOffset(segmentIndex, log.logEndOffset);
       if (position < segment.size()) {
@@ -202,10 +204,14 @@ public final class DigestScan {
       nextOffset = batch.lastOffset() + 1;
       bytesRead += skips ? Math.min(batch.sizeInBytes(), SKIP_BYTES) : batch.sizeInBytes();
       skipsRecords = batch.sizeInBytes() >= SKIP_BYTES;
-    } while (nextOffset < scanEndOffset
+      batchesLeft--;
+    } while (mayContinue(maxBytesRead)
         && position < segment.size()
-        && bytesRead < maxBytesRead
         && (checksCrc || skips == skipsRecords));
+  }
+
+  private boolean mayContinue(long maxBytesRead) {
+    return nextOffset < scanEndOffset && bytesRead < maxBytesRead && batchesLeft > 0;
   }
 
   private void add(LogState log, BatchCursor cursor) throws IOException {

@@ -54,6 +54,14 @@ class DigestScanTest {
     }
 
     RangeDigest digest(Kind kind, long startOffset, long endOffset) {
+      RangeDigest digest = digest(kind, startOffset, endOffset, Integer.MAX_VALUE);
+      assertThat(digest(kind, startOffset, endOffset, 1))
+          .as("in steps of one batch")
+          .isEqualTo(digest);
+      return digest;
+    }
+
+    private RangeDigest digest(Kind kind, long startOffset, long endOffset, int maxBatches) {
       DigestScan scan =
           new DigestScan(
               log,
@@ -65,9 +73,9 @@ class DigestScanTest {
                   log.logEndOffset(),
                   1,
                   kind == Kind.RECORDS ? log.compaction().loaded().mark().compactedBelow() : 0));
-      Optional<RangeDigest> result = scan.step();
+      Optional<RangeDigest> result = scan.step(maxBatches);
       while (result.isEmpty()) {
-        result = scan.step();
+        result = scan.step(maxBatches);
       }
       return result.get();
     }

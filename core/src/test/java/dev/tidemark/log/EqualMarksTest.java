@@ -149,7 +149,7 @@ class EqualMarksTest {
   private List<Long> digestOf(PartitionLog log) {
     long end = log.logEndOffset();
     var query = new DigestQuery(DigestQuery.Kind.RECORDS, 0, end, end, 7, mark.compactedBelow());
-    return new DigestScan(log, 0, query).step().orElseThrow().sums();
+    return new DigestScan(log, 0, query).step(Integer.MAX_VALUE).orElseThrow().sums();
   }
 
   private static Map<Long, Boolean> recordsOf(PartitionLog log) throws Exception {

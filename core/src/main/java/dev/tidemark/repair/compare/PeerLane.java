@@ -127,6 +127,10 @@ final class PeerLane {
     }
   }
 
+  private boolean isUrgent(PartitionLeader leader) {
+    return !leader.inSyncReplicas().contains(brokerId);
+  }
+
   /** Whether the broker's release computes digests of compacted records. */
   boolean comparesRecords() {
     return ClusterFeatures.supportsCompactionMarks(context.view.image(), brokerId);
@@ -171,6 +175,7 @@ final class PeerLane {
       context.local.digest(
           one.leader,
           digest.query(),
+          isUrgent(one.leader),
           own -> {
             one.own = own;
             onPartDone();

@@ -88,7 +88,7 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
             view,
             dialer,
             config.cluster().interBrokerListener(),
-            new LocalDigests(onDamage));
+            new LocalDigests(shard, onDamage));
     this.partitions = partitions;
     this.withdrawals = new Withdrawals(config.nodeId(), shard.timers(), view, controller);
     this.differences = new Differences(config.nodeId(), shard.clock(), view);
