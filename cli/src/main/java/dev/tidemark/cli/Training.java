@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
@@ -45,6 +46,16 @@ final class Training {
 
   private static final short BROKERS = 3;
   private static final int TIMEOUT_MS = 240_000;
+
+  /** The first run of a periodic task would stall a broker if its classes were not archived. */
+  private static final Map<String, String> SHORT_INTERVALS =
+      Map.of(
+          "tidemark.replica.compare.interval.ms", "200",
+          "tidemark.scrub.interval.ms", "1000",
+          "replica.high.watermark.checkpoint.interval.ms", "500",
+          "log.initial.task.delay.ms", "500",
+          "log.retention.check.interval.ms", "500",
+          "log.cleaner.backoff.ms", "500");
 
   private Training() {}
 
@@ -81,8 +92,7 @@ final class Training {
     standalone.stop();
     List<BrokerProcess> cluster = new ArrayList<>();
     for (NodeStart node : DevCluster.nodes(BROKERS, DevVoters.single(), 0, 0, dir)) {
-      // A broker's first comparison and flush would otherwise stall it to load their classes.
-      node.configs().put("tidemark.replica.compare.interval.ms", "200");
+      node.configs().putAll(SHORT_INTERVALS);
       node.configs().put("tidemark.log.writeback.bytes", load ? "8388608" : "2000");
       cluster.add(0, node.start());
     }

@@ -104,6 +104,21 @@ class CommandLineIT {
     }
   }
 
+  @Test
+  @Execution(ExecutionMode.CONCURRENT)
+  void onlyASmallHeapIsCollectedAtStartup() throws Exception {
+    assertThat(gcLogAtStartup("")).containsOnlyOnce("System.gc()");
+    assertThat(gcLogAtStartup("-Xms200m")).doesNotContain("System.gc()");
+  }
+
+  private String gcLogAtStartup(String flags) throws Exception {
+    Map<String, String> environment = Map.of("TIDEMARK_JVM_OPTS", "-Xlog:gc:stderr " + flags);
+    try (BrokerUnderTest broker =
+        BrokerUnderTest.start(installation.newDirectory("data"), environment)) {
+      return broker.log();
+    }
+  }
+
   /** The flag that makes the JVM fail if it cannot use its archive. */
   private static String failsWithoutArchive() {
     return Runtime.version().feature() >= 25 ? "-XX:AOTMode=on" : "-Xshare:on";

@@ -284,6 +284,9 @@ public final class BrokerProcess {
     } catch (IOException e) {
       throw sockets.explain(e);
     }
+    if (embedding.equals(Embedding.NONE)) {
+      StartupCollection.runOnce();
+    }
     if (isBroker) {
       started.replication().reportDisks(() -> reserves.stream().map(DiskReserve::trend).toList());
     }
