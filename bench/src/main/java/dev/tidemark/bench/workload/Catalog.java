@@ -20,7 +20,7 @@ public final class Catalog {
           new Throughput("throughput", THREE, WriteLoad.UNBATCHED, WriteLoad.BATCHED),
           new PhysicalLimit(),
           new Throughput("batches", THREE, WriteLoad.SMALL, WriteLoad.LZ4),
-          new Latency("latency", THREE, 60),
+          new Latency("latency", THREE, 180),
           new Consume("consume", THREE),
           // After latency, which the deletion of their many gigabytes would disturb.
           new Sustained(),

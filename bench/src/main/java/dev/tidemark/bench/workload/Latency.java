@@ -10,6 +10,7 @@ import dev.tidemark.bench.rig.Usage;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
@@ -71,23 +72,35 @@ final class Latency extends Workload {
     trial.record("Write latency p50, ms", samples.percentile(50));
     trial.record("Write latency p99, ms", samples.percentile(99));
     trial.record("Write latency p99.9, ms", samples.percentile(99.9));
+    trial.record("Slowest write, ms", samples.percentile(100));
     recordPauses(trial, latenciesMs, end);
     trial.record("Steal time, % of a core", used.stealPercentOfCore());
     trial.record("JIT compilers, % of the CPU", 100 * used.jitShare());
     return used.microsWithoutJit(latenciesMs.length);
   }
 
-  /**
-   * Notes when each pause began, so that it can be looked up in the nodes' and the system's logs.
-   */
-  private static void recordPauses(Trial trial, double[] latenciesMs, Instant end) {
+  /** Describes each run of slow writes by the slowest one, and by when the first was due. */
+  static List<String> pauses(double[] latenciesMs, Instant end) {
     List<String> pauses = new ArrayList<>();
     for (int i = 0; i < latenciesMs.length; i++) {
       if (latenciesMs[i] > PAUSE_MS && (i == 0 || latenciesMs[i - 1] <= PAUSE_MS)) {
         Instant due = end.minusMillis((latenciesMs.length - i) * 1_000L / RECORDS_PER_SECOND);
-        pauses.add(Math.round(latenciesMs[i]) + " ms at " + due.truncatedTo(ChronoUnit.MILLIS));
+        double slowestMs =
+            Arrays.stream(latenciesMs, i, latenciesMs.length)
+                .takeWhile(ms -> ms > PAUSE_MS)
+                .max()
+                .orElseThrow();
+        pauses.add(Math.round(slowestMs) + " ms at " + due.truncatedTo(ChronoUnit.MILLIS));
       }
     }
+    return pauses;
+  }
+
+  /**
+   * Notes when each pause began, so that it can be looked up in the nodes' and the system's logs.
+   */
+  private static void recordPauses(Trial trial, double[] latenciesMs, Instant end) {
+    List<String> pauses = pauses(latenciesMs, end);
     trial.record("Pauses above 20 ms", pauses.size());
     if (!pauses.isEmpty()) {
       trial.note(
