@@ -60,6 +60,11 @@ record ShardRepairs(
   }
 
   @Override
+  public void onAppended(PartitionReplica replica) {
+    comparer.onAppended(replica);
+  }
+
+  @Override
   public void onGrown(PartitionReplica replica) {
     comparer.onGrown(replica);
   }

@@ -152,6 +152,7 @@ public abstract sealed class PartitionReplica implements AutoCloseable
     if (stats != null) {
       stats.countAppend(messages, bytes);
     }
+    context.repairs().onAppended(this);
     bytesSinceWriteBack += bytes;
     if (context.writeBack().isStep(bytesSinceWriteBack)) {
       bytesSinceWriteBack = 0;

@@ -51,6 +51,9 @@ public interface ReplicaRepairs {
   /** An attempt to save a lost tail has found too little free space, and will be repeated. */
   default void onLostTailWaits(LogId id, long neededBytes) {}
 
+  /** The replica has appended batches. */
+  default void onAppended(PartitionReplica replica) {}
+
   /** The replica has appended another {@code tidemark.log.writeback.bytes}. */
   default void onGrown(PartitionReplica replica) {}
 }

@@ -477,7 +477,7 @@ final class ClusterDriver {
     return produce(broker, produceRequest(topic, acks, timeoutMs, values));
   }
 
-  private Exchange produce(int broker, ProduceRequestData request) {
+  Exchange produce(int broker, ProduceRequestData request) {
     return send(
         broker,
         ApiKeys.PRODUCE,

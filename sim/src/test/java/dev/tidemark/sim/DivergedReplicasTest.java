@@ -250,7 +250,10 @@ class DivergedReplicasTest {
     }
   }
 
-  /** Broker 3 has the first 40 records, and copies the next 600 at about 20 per second. */
+  /**
+   * Broker 3 has the first 40 records, and takes about 30 s to copy the next 200. They are too few
+   * for an early comparison, which would verify them before one is forged.
+   */
   private void startWithALaggingVoter(String slack) throws IOException {
     fetchBytes = 1024;
     fetchesInFlight = 1;
@@ -264,7 +267,10 @@ class DivergedReplicasTest {
         "1000000");
     write(40);
     stop(3);
-    write(600);
+    for (int i = 0; i < 200; i++) {
+      write("k", "v".repeat(150));
+    }
+    cluster.runForMs(100);
     delay(1, 3, 300);
     delay(2, 3, 300);
   }

@@ -26,7 +26,7 @@ final class ManyPartitions extends Workload {
         null,
         String.format(
             Locale.ROOT,
-            "Three new nodes with %,d partitions, created %,d at a time. After 90 s of idling, a"
+            "Three new nodes with %,d partitions, created %,d at a time. After 100 s of idling, a"
                 + " node that is not the active controller gets `kill -9` and is restarted. With"
                 + " `--rounds`, that is repeated 5 s after a write to every partition, and then"
                 + " done once to the active controller.",
@@ -49,8 +49,8 @@ final class ManyPartitions extends Workload {
     }
     trial.record("Create them and write a record to each, s", Trial.secondsSince(startNs));
     trial.rig.run("sync");
-    // Replicas compare new records within a minute, which would overlap later steps by chance.
-    trial.record("CPU of the next 85 s, s", trial.observe(cluster, 85).cpuSeconds());
+    // Replicas compare new records within 90 s, which would overlap later steps by chance.
+    trial.record("CPU of the next 95 s, s", trial.observe(cluster, 95).cpuSeconds());
     Usage idle = trial.observe(cluster, 5);
     trial.record("Idle RSS, MB", idle.rssBytes() / 1e6);
     trial.record("Idle CPU, % of a core", idle.percentOfCore());

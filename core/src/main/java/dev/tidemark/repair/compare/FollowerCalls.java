@@ -47,11 +47,7 @@ public final class FollowerCalls {
       Status status = follower.marks().differs() ? Status.UNAVAILABLE : Status.DELETED;
       callback.accept(reply(follower, RangeDigest.of(status, digest.query().endOffset(), -1)));
     } else {
-      digests.digest(
-          follower,
-          digest.query(),
-          !withdrawals.isInIsr(id),
-          result -> callback.accept(reply(follower, result)));
+      digests.digest(follower, digest.query(), result -> callback.accept(reply(follower, result)));
     }
   }
 

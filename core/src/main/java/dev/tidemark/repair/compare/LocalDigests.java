@@ -3,12 +3,10 @@ package dev.tidemark.repair.compare;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.env.Reply;
-import dev.tidemark.env.Shard;
 import dev.tidemark.log.DigestQuery;
 import dev.tidemark.log.DigestScan;
 import dev.tidemark.log.RangeDigest;
 import dev.tidemark.log.common.LogId;
-import dev.tidemark.repair.compare.ScanWarmUp.Permit;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.shard.Failures;
@@ -24,10 +22,14 @@ import java.util.function.Consumer;
 final class LocalDigests {
   private static final String QUEUE = "compare";
 
+  /**
+   * Small batches cost CPU rather than I/O. The shard runs between two steps, so short ones keep a
+   * scan from holding a core that requests wait for.
+   */
+  private static final int STEP_BATCHES = 2_048;
+
   private record Key(PartitionReplica replica, DigestQuery query) {}
 
-  private final ScanWarmUp warmUp = new ScanWarmUp();
-  private final Shard shard;
   private final BiConsumer<LogId, Long> onDamage;
 
   /** Merges identical queries, since a leader needs the same digest for each follower. */
@@ -36,9 +38,7 @@ final class LocalDigests {
   private long bytesRead;
 
   /** {@code onDamage} gets a replica and the offset at which it could not be read. */
-  LocalDigests(Shard shard, BiConsumer<LogId, Long> onDamage) {
-    this.shard = shard;
-
+  LocalDigests(BiConsumer<LogId, Long> onDamage) {
     this.onDamage = onDamage;
   }
 
@@ -46,46 +46,27 @@ final class LocalDigests {
     return bytesRead;
   }
 
-  /** Calls back once, in a later event. It is urgent if the follower waits to join the ISR. */
-  void digest(
-      PartitionReplica replica,
-      DigestQuery query,
-      boolean isUrgent,
-      Consumer<RangeDigest> callback) {
+  /** Calls back once, in a later event. */
+  void digest(PartitionReplica replica, DigestQuery query, Consumer<RangeDigest> callback) {
     Key key = new Key(replica, query);
     if (!running.containsKey(key)) {
-      step(
-          key,
-          new DigestScan(replica.log(), replica.marks().expectedStartOffset(), query),
-          isUrgent);
+      step(key, new DigestScan(replica.log(), replica.marks().expectedStartOffset(), query));
     }
     // Registered only after the scan has started. If starting it throws, later requests for the
     // range must not wait for it.
     running.computeIfAbsent(key, any -> new ArrayList<>(2)).add(callback);
   }
 
-  private void step(Key key, DigestScan scan, boolean isUrgent) {
-    long offsets = key.query.endOffset() - key.query.startOffset();
-    Permit permit =
-        isUrgent ? Permit.UNLIMITED : warmUp.admit(offsets, shard.clock().monotonicMs());
-    if (permit.delayMs() == 0) {
-      read(key, scan, isUrgent, permit.maxBatches());
-    } else {
-      Runnable next = () -> read(key, scan, isUrgent, permit.maxBatches());
-      shard.timers().schedule(permit.delayMs(), () -> runOrAbandon(key, next));
-    }
-  }
-
-  private void read(Key key, DigestScan scan, boolean isUrgent, int maxBatches) {
+  private void step(Key key, DigestScan scan) {
     key.replica
         .background()
         .run(
             QUEUE,
-            () -> scan.step(maxBatches),
-            Reply.of(result -> onStep(key, scan, isUrgent, result), failure -> abandon(key)));
+            () -> scan.step(STEP_BATCHES),
+            Reply.of(result -> onStep(key, scan, result), failure -> abandon(key)));
   }
 
-  private void onStep(Key key, DigestScan scan, boolean isUrgent, Optional<RangeDigest> result) {
+  private void onStep(Key key, DigestScan scan, Optional<RangeDigest> result) {
     if (!isValid(key.replica) || !scan.isCurrent()) {
       abandon(key);
     } else if (key.replica instanceof PartitionLeader && scan.repairIndex(key.replica.log())) {
@@ -93,13 +74,9 @@ final class LocalDigests {
     } else if (result.isPresent()) {
       finish(key, result.get());
     } else {
-      runOrAbandon(key, () -> step(key, scan, isUrgent));
+      // Later requests for the range must not wait for a scan that has not started.
+      Failures.runOrUndo(() -> step(key, scan), () -> abandon(key));
     }
-  }
-
-  /** Later requests for the range must not wait for a scan that does not continue. */
-  private void runOrAbandon(Key key, Runnable action) {
-    Failures.runOrUndo(action::run, () -> abandon(key));
   }
 
   private void abandon(Key key) {

@@ -37,6 +37,9 @@ final class PeerLane {
   /** The slowest disk read rate that the request timeout allows for. */
   private static final long MIN_BYTES_PER_MS = 10_000;
 
+  /** How long an idle connection stays open, so that the steps of a round share one. */
+  private static final long LINGER_MS = 10 * Rounds.STEP_INTERVAL_MS;
+
   /** Charges a request, and computes the delay before the next. */
   @FunctionalInterface
   interface Throttle {
@@ -82,6 +85,7 @@ final class PeerLane {
 
   private final Context context;
   private final int brokerId;
+  private final int maxCalls;
   private final Throttle throttle;
 
   /** Takes the calls that hold compaction back or narrow a difference, at this lane's expense. */
@@ -90,14 +94,18 @@ final class PeerLane {
   private final ArrayDeque<Pending> queue = new ArrayDeque<>();
   private @Nullable PeerConnection connection;
   private List<Pending> inFlight = List.of();
+  private long requests;
   private int outstanding;
   private long sentMs;
   private boolean isBusy;
   private boolean isStopped;
 
-  PeerLane(Context context, int brokerId, Throttle throttle, @Nullable PeerLane express) {
+  /** A request has up to {@code maxCalls}, whose scans run without a pause between them. */
+  PeerLane(
+      Context context, int brokerId, int maxCalls, Throttle throttle, @Nullable PeerLane express) {
     this.context = context;
     this.brokerId = brokerId;
+    this.maxCalls = maxCalls;
     this.throttle = throttle;
     this.express = express;
   }
@@ -127,10 +135,6 @@ final class PeerLane {
     }
   }
 
-  private boolean isUrgent(PartitionLeader leader) {
-    return !leader.inSyncReplicas().contains(brokerId);
-  }
-
   /** Whether the broker's release computes digests of compacted records. */
   boolean comparesRecords() {
     return ClusterFeatures.supportsCompactionMarks(context.view.image(), brokerId);
@@ -148,7 +152,7 @@ final class PeerLane {
     }
     List<Pending> batch = new ArrayList<>();
     long bytes = 0;
-    while (!queue.isEmpty() && batch.size() < CompareField.MAX_CALLS && bytes < MAX_BYTES) {
+    while (!queue.isEmpty() && batch.size() < maxCalls && bytes < MAX_BYTES) {
       Pending next = queue.remove();
       if (next.leader.isStopped() || next.leader.leaderEpoch() != next.call.leaderEpoch()) {
         next.callback.onReply(next.own, next.reply);
@@ -159,9 +163,11 @@ final class PeerLane {
     }
     if (batch.isEmpty()) {
       isBusy = false;
-      disconnect();
+      long idleSinceRequest = requests;
+      context.shard.timers().schedule(LINGER_MS, () -> disconnectIfUnusedSince(idleSinceRequest));
       return;
     }
+    requests++;
     inFlight = batch;
     outstanding = 1;
     sentMs = context.shard.clock().monotonicMs();
@@ -175,7 +181,6 @@ final class PeerLane {
       context.local.digest(
           one.leader,
           digest.query(),
-          isUrgent(one.leader),
           own -> {
             one.own = own;
             onPartDone();
@@ -256,6 +261,12 @@ final class PeerLane {
               endpoint.port());
     }
     return connection;
+  }
+
+  private void disconnectIfUnusedSince(long request) {
+    if (requests == request) {
+      disconnect();
+    }
   }
 
   private void disconnect() {

@@ -4,7 +4,6 @@ import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Shard;
-import dev.tidemark.env.Timers;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.check.ReadBudget;
 import dev.tidemark.log.common.LogId;
@@ -26,7 +25,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import org.apache.kafka.image.MetadataDelta;
@@ -48,6 +46,12 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
    */
   private static final long MIN_CALL_BYTES = 32 << 10;
 
+  /**
+   * The calls per request of a full pass. Its throttle sets the pace, so larger requests would only
+   * make it read in bursts.
+   */
+  private static final int FULL_PASS_CALLS = 8;
+
   /** Each round of comparisons opens connections, so it is not worth starting one for less. */
   private static final int GROWTH_STEPS = 8;
 
@@ -64,12 +68,13 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
   private final long intervalMs;
   private final long fullIntervalMs;
   private final ReadBudget reads;
+  private final Rounds<PartitionLog> rounds;
   private final Map<LaneKey, PeerLane> lanes = new LinkedHashMap<>();
   private final Set<AuditKey> running = new HashSet<>();
   private final Set<PartitionLeader> confirming = new HashSet<>();
   private final List<PartitionLog> grown = new ArrayList<>();
+  private final EarlyComparisons early = new EarlyComparisons();
   private final FollowerAudit.Owner owner = new AuditOwner();
-  private Timers.@Nullable Timer timer;
   private boolean isStopped;
 
   /** {@code onDamage} gets a replica and the offset at which a comparison could not read it. */
@@ -88,7 +93,7 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
             view,
             dialer,
             config.cluster().interBrokerListener(),
-            new LocalDigests(shard, onDamage));
+            new LocalDigests(onDamage));
     this.partitions = partitions;
     this.withdrawals = new Withdrawals(config.nodeId(), shard.timers(), view, controller);
     this.differences = new Differences(config.nodeId(), shard.clock(), view);
@@ -101,75 +106,120 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
             shard.clock(),
             config.get(SupportedConfigs.TIDEMARK_SCRUB_BYTES_PER_SECOND),
             partitions.share().placement().count());
+    this.rounds = new Rounds<>(shard.timers(), intervalMs, this::startRound, this::auditFollowers);
     view.addListener(this);
   }
 
   /** Starts the periodic comparisons, once the logs are open. */
   public void start() {
-    if (intervalMs > 0 && !isStopped) {
-      timer =
-          context
-              .shard()
-              .timers()
-              .schedule(
-                  intervalMs,
-                  () -> {
-                    start();
-                    grown.clear();
-                    partitions.visitReplicas(this::auditFollowers);
-                  });
+    if (intervalMs > 0) {
+      rounds.start();
     }
   }
 
   public void stop() {
     isStopped = true;
-    if (timer != null) {
-      timer.cancel();
-    }
+    rounds.stop();
     lanes.values().forEach(PeerLane::stop);
+  }
+
+  @Override
+  public void onAppended(PartitionReplica replica) {
+    if (mayCompareBeforeInterval(replica) && early.isDueAfterAppend()) {
+      context.shard().timers().schedule(0, () -> auditFollowers(replica.log()));
+    }
   }
 
   /**
    * Compares busy logs before the interval ends, by when their new records may have left the page
-   * cache. Compacted logs wait, since a comparison can hold up their cleaner.
+   * cache.
    */
   @Override
   public void onGrown(PartitionReplica replica) {
-    if (intervalMs > 0 && replica instanceof PartitionLeader && !replica.log().config().compact()) {
+    if (mayCompareBeforeInterval(replica)) {
       grown.add(replica.log());
     }
     if (grown.size() >= GROWTH_STEPS) {
       List<PartitionLog> logs = grown.stream().distinct().toList();
       grown.clear();
-      logs.stream()
-          .map(partitions::replicaOf)
-          .filter(Objects::nonNull)
-          .forEach(this::auditFollowers);
+      logs.forEach(this::auditFollowers);
     }
   }
 
-  private void auditFollowers(HostedReplica replica) {
-    PartitionLeader leader = replica.leader();
-    if (leader == null || leader.log().sizeInBytes() == 0) {
+  /** Compacted logs wait for the interval, since a comparison can hold up their cleaner. */
+  private boolean mayCompareBeforeInterval(PartitionReplica replica) {
+    return intervalMs > 0
+        && replica instanceof PartitionLeader
+        && !replica.log().config().compact();
+  }
+
+  /** Checks the followers' log start offsets, and returns the logs that are due for an audit. */
+  private List<PartitionLog> startRound() {
+    grown.clear();
+    List<PartitionLog> due = new ArrayList<>();
+    partitions.visitReplicas(
+        replica -> {
+          PartitionLeader leader = replica.leader();
+          if (leader != null && checkFollowers(leader)) {
+            due.add(leader.log());
+          }
+        });
+    return due;
+  }
+
+  /** Returns whether a follower is due for an audit. */
+  private boolean checkFollowers(PartitionLeader leader) {
+    boolean isDue = false;
+    for (FollowerProof follower : auditedFollowers(leader)) {
+      onHigherStart(leader, follower);
+      if (follower.fullPassDueMs() == Long.MIN_VALUE) {
+        follower.setFullPassDueMs(nowMs() + Math.min(FIRST_PASS_MS, fullIntervalMs));
+      }
+      isDue |= hasUnverifiedRecords(leader, follower) || isFullPassDue(follower);
+    }
+    return isDue;
+  }
+
+  private void auditFollowers(PartitionLog log) {
+    HostedReplica replica = partitions.replicaOf(log);
+    PartitionLeader leader = replica == null ? null : replica.leader();
+    if (leader == null) {
       return;
     }
-    long nowMs = context.shard().clock().monotonicMs();
-    for (FollowerProof follower : leader.followerProofs()) {
-      if (!follower.isComparable() || !leader.inSyncReplicas().contains(follower.brokerId())) {
-        continue;
-      }
-      onHigherStart(leader, follower);
-      if (Math.min(follower.unprovenOffset(), leader.marks().verifiedOffset())
-          < leader.lastStableOffset()) {
+    for (FollowerProof follower : auditedFollowers(leader)) {
+      if (hasUnverifiedRecords(leader, follower)) {
         audit(leader, follower, Purpose.RECENT);
       }
-      if (follower.fullPassDueMs() == Long.MIN_VALUE) {
-        follower.setFullPassDueMs(nowMs + Math.min(FIRST_PASS_MS, fullIntervalMs));
-      } else if (follower.fullPassDueMs() <= nowMs && reads.isEnabled()) {
-        follower.setFullPassDueMs(nowMs + fullIntervalMs);
+      if (isFullPassDue(follower)) {
+        follower.setFullPassDueMs(nowMs() + fullIntervalMs);
         audit(leader, follower, Purpose.FULL);
       }
     }
+  }
+
+  /** Followers outside the ISR are compared when they are about to join it. */
+  private static List<FollowerProof> auditedFollowers(PartitionLeader leader) {
+    if (leader.log().sizeInBytes() == 0) {
+      return List.of();
+    }
+    List<FollowerProof> followers = new ArrayList<>(leader.followerProofs());
+    followers.removeIf(
+        one -> !one.isComparable() || !leader.inSyncReplicas().contains(one.brokerId()));
+    return followers;
+  }
+
+  private static boolean hasUnverifiedRecords(PartitionLeader leader, FollowerProof follower) {
+    return Math.min(follower.unprovenOffset(), leader.marks().verifiedOffset())
+        < leader.lastStableOffset();
+  }
+
+  private boolean isFullPassDue(FollowerProof follower) {
+    long dueMs = follower.fullPassDueMs();
+    return dueMs != Long.MIN_VALUE && dueMs <= nowMs() && reads.isEnabled();
+  }
+
+  private long nowMs() {
+    return context.shard().clock().monotonicMs();
   }
 
   @Override
@@ -293,9 +343,10 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
     @Override
     public PeerLane lane(int brokerId, Purpose purpose) {
       PeerLane express = purpose == Purpose.FULL ? lane(brokerId, Purpose.RECENT) : null;
+      int maxCalls = purpose == Purpose.FULL ? FULL_PASS_CALLS : CompareField.MAX_CALLS;
       return lanes.computeIfAbsent(
           new LaneKey(brokerId, purpose),
-          key -> new PeerLane(context, brokerId, throttle(purpose), express));
+          key -> new PeerLane(context, brokerId, maxCalls, throttle(purpose), express));
     }
 
     @Override

@@ -32,11 +32,6 @@ final class Withdrawals {
     this.controller = controller;
   }
 
-  boolean isInIsr(LogId id) {
-    PartitionRegistration state = view.partition(id.topicId(), id.partition());
-    return state != null && Replicas.contains(state.isr, nodeId);
-  }
-
   /** Whether this broker's replica is in the ISR or ELR, according to the local metadata. */
   boolean isElectable(LogId id) {
     PartitionRegistration state = view.partition(id.topicId(), id.partition());
