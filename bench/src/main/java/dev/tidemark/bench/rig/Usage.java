@@ -35,8 +35,11 @@ public record Usage(
       diskRead += field(process.resolve("io"), "read_bytes:");
       rss += field(process.resolve("status"), "VmRSS:") * 1024;
     }
-    double steal = stealSeconds(line(Path.of("/proc/stat"), "cpu "));
-    return new Usage(System.nanoTime() / 1e9, cpu, jit, steal, diskRead, rss);
+    return new Usage(System.nanoTime() / 1e9, cpu, jit, stealSecondsSinceBoot(), diskRead, rss);
+  }
+
+  static double stealSecondsSinceBoot() throws IOException {
+    return stealSeconds(line(Path.of("/proc/stat"), "cpu "));
   }
 
   /** Returns the growth of the counters since an earlier reading, with the current RSS. */

@@ -6,6 +6,7 @@ import dev.tidemark.bench.report.Rows;
 import dev.tidemark.bench.report.Samples;
 import dev.tidemark.bench.rig.Cluster;
 import dev.tidemark.bench.rig.ClusterSpec;
+import dev.tidemark.bench.rig.StealLog;
 import dev.tidemark.bench.rig.Usage;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -14,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 
 /** The latency and the CPU cost of a small, steady writer on an otherwise idle cluster. */
 final class Latency extends Workload {
@@ -63,7 +65,9 @@ final class Latency extends Workload {
     WarmUp.untilSteady(trial, cluster, "The paced load", 40, round);
 
     Usage before = cluster.usage();
-    double[] latenciesMs = PacedWriter.latenciesMs(topic, RECORDS_PER_SECOND, meanwhile);
+    StealLog steal = new StealLog();
+    double[] latenciesMs =
+        steal.recordDuring(() -> PacedWriter.latenciesMs(topic, RECORDS_PER_SECOND, meanwhile));
     Instant end = Instant.now();
     Usage used = cluster.usage().since(before);
     cluster.topics().requireRecords(topic, earlierRecords.get() + latenciesMs.length);
@@ -73,24 +77,32 @@ final class Latency extends Workload {
     trial.record("Write latency p99, ms", samples.percentile(99));
     trial.record("Write latency p99.9, ms", samples.percentile(99.9));
     trial.record("Slowest write, ms", samples.percentile(100));
-    recordPauses(trial, latenciesMs, end);
+    recordPauses(trial, pauses(latenciesMs, end, steal));
     trial.record("Steal time, % of a core", used.stealPercentOfCore());
     trial.record("JIT compilers, % of the CPU", 100 * used.jitShare());
     return used.microsWithoutJit(latenciesMs.length);
   }
 
-  /** Describes each run of slow writes by the slowest one, and by when the first was due. */
-  static List<String> pauses(double[] latenciesMs, Instant end) {
-    List<String> pauses = new ArrayList<>();
+  /**
+   * A run of slow writes.
+   *
+   * @param due when the first one was due
+   * @param stealMs the CPU time that the host took around then
+   */
+  record Pause(Instant due, long slowestMs, long stealMs) {}
+
+  static List<Pause> pauses(double[] latenciesMs, Instant end, StealLog steal) {
+    List<Pause> pauses = new ArrayList<>();
     for (int i = 0; i < latenciesMs.length; i++) {
       if (latenciesMs[i] > PAUSE_MS && (i == 0 || latenciesMs[i - 1] <= PAUSE_MS)) {
         Instant due = end.minusMillis((latenciesMs.length - i) * 1_000L / RECORDS_PER_SECOND);
-        double slowestMs =
-            Arrays.stream(latenciesMs, i, latenciesMs.length)
-                .takeWhile(ms -> ms > PAUSE_MS)
-                .max()
-                .orElseThrow();
-        pauses.add(Math.round(slowestMs) + " ms at " + due.truncatedTo(ChronoUnit.MILLIS));
+        long slowestMs =
+            Math.round(
+                Arrays.stream(latenciesMs, i, latenciesMs.length)
+                    .takeWhile(ms -> ms > PAUSE_MS)
+                    .max()
+                    .orElseThrow());
+        pauses.add(new Pause(due, slowestMs, steal.msBetween(due, due.plusMillis(slowestMs))));
       }
     }
     return pauses;
@@ -99,12 +111,20 @@ final class Latency extends Workload {
   /**
    * Notes when each pause began, so that it can be looked up in the nodes' and the system's logs.
    */
-  private static void recordPauses(Trial trial, double[] latenciesMs, Instant end) {
-    List<String> pauses = pauses(latenciesMs, end);
+  private static void recordPauses(Trial trial, List<Pause> pauses) {
     trial.record("Pauses above 20 ms", pauses.size());
+    trial.record(
+        "Of those, without steal time", pauses.stream().filter(one -> one.stealMs == 0).count());
     if (!pauses.isEmpty()) {
       trial.note(
-          "The first pauses were " + String.join(", ", pauses.stream().limit(20).toList()) + ".");
+          pauses.stream()
+              .limit(20)
+              .map(
+                  one ->
+                      "%d ms at %s (steal time %d ms)"
+                          .formatted(
+                              one.slowestMs, one.due.truncatedTo(ChronoUnit.MILLIS), one.stealMs))
+              .collect(Collectors.joining(", ", "The first pauses were ", ".")));
     }
   }
 }
