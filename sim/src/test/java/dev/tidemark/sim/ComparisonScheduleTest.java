@@ -96,7 +96,7 @@ class ComparisonScheduleTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"60000, 1", "4000, 5"})
+  @CsvSource({"60000, 1", "4000, 10"})
   void aRoundIsSpreadOverAtMostHalfOfTheInterval(long intervalMs, long logsPerStep)
       throws IOException {
     start(Map.of(INTERVAL, Long.toString(intervalMs)), 100, "delete");
@@ -122,14 +122,14 @@ class ComparisonScheduleTest {
     writeToEach();
     cluster.runForMs(30_000);
     int openEnds = cluster.cluster().network.openEnds();
-    cluster.runForMs(50_000);
+    cluster.runForMs(85_000);
     assertThat(verifiedPartitions()).isEqualTo(partitions);
     assertThat(cluster.cluster().network.openEnds()).isEqualTo(openEnds);
 
     long firstRoundMs = requests.get(0).sentMs;
     requests.clear();
     write(99, 1);
-    cluster.runForMs(60_000);
+    cluster.runForMs(30_000);
 
     assertThat(verifiedOffset(99)).isEqualTo(2);
     assertThat(requests).hasSize(2); // the digest and its confirmation
@@ -161,6 +161,32 @@ class ComparisonScheduleTest {
     cluster.broker(2).start();
     cluster.await(() -> cluster.isUnfenced(2) && cluster.follows(2, "a", 1));
     cluster.runForMs(1_000);
+
+    assertThat(verifiedPartitions()).isEqualTo(partitions);
+  }
+
+  /** Together, the seeks for one request's logs take longer than its bytes would suggest. */
+  @ParameterizedTest
+  @CsvSource({"200, 20, 40000", "24, 250, 120000"})
+  void aFollowerWithASlowDiskIsCompared(int count, long accessMs, long limitMs) throws IOException {
+    start(Map.of(INTERVAL, "3600000"), count, "delete");
+    writeToEach();
+    cluster.broker(2).stop();
+    cluster.await(cluster.broker(2)::isStopped);
+    cluster.broker(2).start();
+    cluster.await(() -> cluster.isUnfenced(2));
+    cluster
+        .broker(2)
+        .machine()
+        .denyAccess(
+            path -> {
+              if (path.contains("/a-") && path.endsWith(".log")) {
+                cluster.cluster().scheduler.spend(4 * accessMs * 1_000_000);
+              }
+              return false;
+            });
+
+    cluster.runForMs(limitMs);
 
     assertThat(verifiedPartitions()).isEqualTo(partitions);
   }

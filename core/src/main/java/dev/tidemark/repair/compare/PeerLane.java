@@ -2,6 +2,7 @@ package dev.tidemark.repair.compare;
 
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Shard;
+import dev.tidemark.env.Timers;
 import dev.tidemark.log.DigestQuery;
 import dev.tidemark.log.RangeDigest;
 import dev.tidemark.log.RangeDigest.Status;
@@ -37,8 +38,14 @@ final class PeerLane {
   /** The slowest disk read rate that the request timeout allows for. */
   private static final long MIN_BYTES_PER_MS = 10_000;
 
-  /** How long an idle connection stays open, so that the steps of a round share one. */
-  private static final long LINGER_MS = 10 * Rounds.STEP_INTERVAL_MS;
+  /** The time that the request timeout allows for opening and seeking in each call's files. */
+  private static final long MS_PER_CALL = 100;
+
+  /**
+   * @param maxCalls the calls per request, whose scans run without a pause between them
+   * @param lingerMs how long an idle connection stays open
+   */
+  record Limits(int maxCalls, long lingerMs) {}
 
   /** Charges a request, and computes the delay before the next. */
   @FunctionalInterface
@@ -85,7 +92,7 @@ final class PeerLane {
 
   private final Context context;
   private final int brokerId;
-  private final int maxCalls;
+  private final Limits limits;
   private final Throttle throttle;
 
   /** Takes the calls that hold compaction back or narrow a difference, at this lane's expense. */
@@ -94,18 +101,22 @@ final class PeerLane {
   private final ArrayDeque<Pending> queue = new ArrayDeque<>();
   private @Nullable PeerConnection connection;
   private List<Pending> inFlight = List.of();
-  private long requests;
+  private Timers.@Nullable Timer idleTimer;
+
+  /** Halved by a timeout until the queue is empty, so that even the slowest disk makes progress. */
+  private int maxCalls;
+
   private int outstanding;
   private long sentMs;
   private boolean isBusy;
   private boolean isStopped;
 
-  /** A request has up to {@code maxCalls}, whose scans run without a pause between them. */
   PeerLane(
-      Context context, int brokerId, int maxCalls, Throttle throttle, @Nullable PeerLane express) {
+      Context context, int brokerId, Limits limits, Throttle throttle, @Nullable PeerLane express) {
     this.context = context;
     this.brokerId = brokerId;
-    this.maxCalls = maxCalls;
+    this.limits = limits;
+    this.maxCalls = limits.maxCalls;
     this.throttle = throttle;
     this.express = express;
   }
@@ -150,6 +161,9 @@ final class PeerLane {
     if (isStopped) {
       return;
     }
+    if (idleTimer != null) {
+      idleTimer.cancel();
+    }
     List<Pending> batch = new ArrayList<>();
     long bytes = 0;
     while (!queue.isEmpty() && batch.size() < maxCalls && bytes < MAX_BYTES) {
@@ -163,16 +177,15 @@ final class PeerLane {
     }
     if (batch.isEmpty()) {
       isBusy = false;
-      long idleSinceRequest = requests;
-      context.shard.timers().schedule(LINGER_MS, () -> disconnectIfUnusedSince(idleSinceRequest));
+      maxCalls = limits.maxCalls;
+      idleTimer = context.shard.timers().schedule(limits.lingerMs, this::disconnect);
       return;
     }
-    requests++;
     inFlight = batch;
     outstanding = 1;
     sentMs = context.shard.clock().monotonicMs();
     batch.forEach(this::digestLocally);
-    request(batch, TIMEOUT_MS + bytes / MIN_BYTES_PER_MS);
+    request(batch, TIMEOUT_MS + batch.size() * MS_PER_CALL + bytes / MIN_BYTES_PER_MS);
   }
 
   private void digestLocally(Pending one) {
@@ -212,6 +225,9 @@ final class PeerLane {
 
           @Override
           public void onFailed(PeerConnection.Failure failure) {
+            if (failure == PeerConnection.Failure.TIMED_OUT) {
+              maxCalls = Math.max(1, batch.size() / 2);
+            }
             disconnect();
             onPartDone();
           }
@@ -261,12 +277,6 @@ final class PeerLane {
               endpoint.port());
     }
     return connection;
-  }
-
-  private void disconnectIfUnusedSince(long request) {
-    if (requests == request) {
-      disconnect();
-    }
   }
 
   private void disconnect() {

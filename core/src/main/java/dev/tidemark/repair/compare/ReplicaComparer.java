@@ -52,7 +52,7 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
    */
   private static final int FULL_PASS_CALLS = 8;
 
-  /** Each round of comparisons opens connections, so it is not worth starting one for less. */
+  /** Each comparison costs requests and opens files, so it is not worth starting one for less. */
   private static final int GROWTH_STEPS = 8;
 
   private record LaneKey(int brokerId, Purpose purpose) {}
@@ -322,6 +322,15 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
     }
   }
 
+  private PeerLane.Limits limits(Purpose purpose) {
+    long roundMs = intervalMs / 2; // its steps share one connection
+    return switch (purpose) {
+      case JOIN -> new PeerLane.Limits(CompareField.MAX_CALLS, 0);
+      case RECENT -> new PeerLane.Limits(CompareField.MAX_CALLS, roundMs);
+      case FULL -> new PeerLane.Limits(FULL_PASS_CALLS, roundMs);
+    };
+  }
+
   private PeerLane.Throttle throttle(Purpose purpose) {
     return switch (purpose) {
       case JOIN -> (elapsedMs, bytesRead, count) -> 0;
@@ -343,10 +352,9 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
     @Override
     public PeerLane lane(int brokerId, Purpose purpose) {
       PeerLane express = purpose == Purpose.FULL ? lane(brokerId, Purpose.RECENT) : null;
-      int maxCalls = purpose == Purpose.FULL ? FULL_PASS_CALLS : CompareField.MAX_CALLS;
       return lanes.computeIfAbsent(
           new LaneKey(brokerId, purpose),
-          key -> new PeerLane(context, brokerId, maxCalls, throttle(purpose), express));
+          key -> new PeerLane(context, brokerId, limits(purpose), throttle(purpose), express));
     }
 
     @Override

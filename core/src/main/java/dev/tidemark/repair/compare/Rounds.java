@@ -11,8 +11,11 @@ import java.util.function.Supplier;
  * moment. Owned by the data shard.
  */
 final class Rounds<T> {
-  /** Long enough for a small comparison to end, and for the requests that it delayed. */
-  static final long STEP_INTERVAL_MS = 100;
+  /**
+   * Long enough for a small comparison across zones to end. Those of the next step then start
+   * together for all followers, and share the leader's digest.
+   */
+  private static final long STEP_INTERVAL_MS = 200;
 
   private final Timers timers;
   private final long intervalMs;
