@@ -113,6 +113,31 @@ class WithoutLeaseTest extends ShareGroupFixture {
   }
 
   @Test
+  void aDeposedLeaderReportsNoGapWhereItsSuccessorTookABatch() throws IOException {
+    startWith();
+    assertThat(cluster.produceNext(1, "t", 0, "v")).isEqualTo(Errors.NONE);
+    cluster.cut(1, CONTROLLER);
+    long deadlineMs = cluster.nowMs() + 30_000;
+    while (!cluster.leads(2, "t") && cluster.nowMs() < deadlineMs) {
+      fetch(0); // keeps its round recent
+    }
+    assertThat(cluster.produceNext(2, "t", 1, "v")).isEqualTo(Errors.NONE);
+
+    assertThat(cluster.produceNext(1, "t", 2, "v")).isEqualTo(NOT_LEADER);
+    assertThat(cluster.produceNext(2, "t", 2, "v")).isEqualTo(Errors.NONE);
+  }
+
+  @Test
+  void aConfirmedLeaderReportsAGapInTheSequence() throws IOException {
+    startWith();
+    loseQuorum();
+    assertThat(cluster.produceNext(1, "t", 0, "v")).isEqualTo(Errors.NONE);
+
+    assertThat(cluster.produceNext(1, "t", 2, "v")).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+    assertThat(cluster.produceNext(1, "t", 1, "v")).isEqualTo(Errors.NONE);
+  }
+
+  @Test
   void aFetchBeyondTheLogEndIsNotOutOfRange() throws IOException {
     startWith();
     loseQuorum();

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.ProduceResponseData.BatchIndexAndErrorMessage;
@@ -177,7 +178,7 @@ final class PartitionAppend implements WaitingAcknowledgement {
         sequences.checkOrder(batch.topicKey(), batch.partition(), records, recordsAt, leader);
     if (outOfOrder != null) {
       onRejected(leader, outOfOrder);
-      return true;
+      return !isWaiting;
     }
     ClientBatch parsed = leader.log().clientBatch(records);
     try {
@@ -363,7 +364,33 @@ final class PartitionAppend implements WaitingAcknowledgement {
     listener.onResult(result, awaitsAck);
   }
 
+  /**
+   * A sequence error can be fatal to a producer, and a deposed leader sees a gap wherever its
+   * successor took the previous batch. So without the lease, that error needs a new replica round.
+   */
   private void onRejected(PartitionLeader leader, AppendRejectedException rejection) {
+    if (rejection.error() != Errors.OUT_OF_ORDER_SEQUENCE_NUMBER) {
+      reject(leader, rejection);
+      return;
+    }
+    rememberRejection();
+    Consumer<Boolean> respond =
+        isProven -> reject(leader, isProven ? rejection : notLeader(leader));
+    LeaderProofs proofs = partitions.proofs();
+    isWaiting =
+        proofs.awaitProof(
+            leader, LeaderProofs.Round.NEW, isProven -> resume(() -> respond.accept(isProven)));
+    if (!isWaiting) {
+      respond.accept(proofs.mayServe(leader));
+    }
+  }
+
+  private static AppendRejectedException notLeader(PartitionLeader leader) {
+    return new AppendRejectedException(
+        Errors.NOT_LEADER_OR_FOLLOWER, leader.log().id() + " is no longer served by this broker");
+  }
+
+  private void reject(PartitionLeader leader, AppendRejectedException rejection) {
     leader.countProduce(false);
     if (rejection.error() == Errors.DUPLICATE_SEQUENCE_NUMBER) {
       // Clients treat this error as success: no retry follows, and it must wait for the
