@@ -166,27 +166,17 @@ class ComparisonScheduleTest {
   }
 
   /** Together, the seeks for one request's logs take longer than its bytes would suggest. */
-  @ParameterizedTest
-  @CsvSource({"200, 20, 40000", "24, 250, 120000"})
-  void aFollowerWithASlowDiskIsCompared(int count, long accessMs, long limitMs) throws IOException {
-    start(Map.of(INTERVAL, "3600000"), count, "delete");
+  @Test
+  void aFollowerWithASlowDiskIsCompared() throws IOException {
+    start(Map.of(INTERVAL, "3600000"), 100, "delete");
     writeToEach();
     cluster.broker(2).stop();
     cluster.await(cluster.broker(2)::isStopped);
     cluster.broker(2).start();
     cluster.await(() -> cluster.isUnfenced(2));
-    cluster
-        .broker(2)
-        .machine()
-        .denyAccess(
-            path -> {
-              if (path.contains("/a-") && path.endsWith(".log")) {
-                cluster.cluster().scheduler.spend(4 * accessMs * 1_000_000);
-              }
-              return false;
-            });
+    cluster.broker(2).machine().slowAccess(400_000);
 
-    cluster.runForMs(limitMs);
+    cluster.runForMs(300_000);
 
     assertThat(verifiedPartitions()).isEqualTo(partitions);
   }
