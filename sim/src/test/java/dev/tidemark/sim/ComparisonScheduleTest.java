@@ -180,4 +180,19 @@ class ComparisonScheduleTest {
 
     assertThat(verifiedPartitions()).isEqualTo(partitions);
   }
+
+  @Test
+  void requestsGrowAgainAfterATimeout() throws IOException {
+    start(Map.of(INTERVAL, "300"), 100, "delete");
+    write(0, 1);
+    cluster.delayNextAccess(2, "a", 12_000);
+    cluster.await(() -> !requests.isEmpty());
+    IntStream.range(1, partitions).forEach(partition -> write(partition, 1));
+
+    cluster.runForMs(15_000);
+
+    assertThat(requests.get(1).sentMs - requests.get(0).sentMs).isBetween(10_000L, 11_000L);
+    assertThat(verifiedPartitions()).isEqualTo(partitions);
+    assertThat(requests).hasSizeLessThan(20);
+  }
 }

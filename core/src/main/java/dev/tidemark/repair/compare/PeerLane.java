@@ -42,6 +42,8 @@ final class PeerLane {
   private static final long MS_PER_CALL = 100;
 
   /**
+   * What differs between the lanes to one broker.
+   *
    * @param maxCalls the calls per request, whose scans run without a pause between them
    * @param lingerMs how long an idle connection stays open
    */
@@ -103,7 +105,7 @@ final class PeerLane {
   private List<Pending> inFlight = List.of();
   private Timers.@Nullable Timer idleTimer;
 
-  /** Halved by a timeout until the queue is empty, so that even the slowest disk makes progress. */
+  /** Halved by a timeout, so that any disk makes progress, and doubled by a prompt response. */
   private int maxCalls;
 
   private int outstanding;
@@ -177,7 +179,6 @@ final class PeerLane {
     }
     if (batch.isEmpty()) {
       isBusy = false;
-      maxCalls = limits.maxCalls;
       idleTimer = context.shard.timers().schedule(limits.lingerMs, this::disconnect);
       return;
     }
@@ -216,6 +217,9 @@ final class PeerLane {
         new PeerConnection.ResponseHandler() {
           @Override
           public void onResponse(ApiMessage response) {
+            if (context.shard.clock().monotonicMs() - sentMs < timeoutMs / 4) {
+              maxCalls = Math.min(limits.maxCalls, 2 * maxCalls);
+            }
             Iterator<PeerCall.Result> replies =
                 CompareField.repliesIn((DescribeLogDirsResponseData) response, batch.size())
                     .iterator();
