@@ -113,8 +113,8 @@ final class Latency extends Workload {
    */
   private static void recordPauses(Trial trial, List<Pause> pauses) {
     trial.record("Pauses above 20 ms", pauses.size());
-    trial.record(
-        "Of those, without steal time", pauses.stream().filter(one -> one.stealMs == 0).count());
+    long unexplained = pauses.stream().filter(one -> one.stealMs == 0).count();
+    trial.record("Of those, without steal time", (double) unexplained);
     if (!pauses.isEmpty()) {
       trial.note(
           pauses.stream()
