@@ -52,6 +52,18 @@ public final class ReplicaMarks {
     return copied.endOffset() > log.logStartOffset() ? copied : Copied.NONE;
   }
 
+  /**
+   * Whether a crash could turn this copy into an original with a vote. If so, this also stores the
+   * manifest again, in case an earlier attempt has failed.
+   */
+  public boolean awaitsStoredCopy() {
+    boolean awaits = copied().endOffset() > 0 && !log.manifest().isCommitted();
+    if (awaits) {
+      log.files().saveManifest();
+    }
+    return awaits;
+  }
+
   /** All replicas were found to match below the offset, which confirms a copy that ends there. */
   public void onAllMatchBelow(long offset) {
     if (copied().endOffset() > 0 && copied().endOffset() <= offset) {

@@ -90,6 +90,16 @@ class CopyVotesTest {
   }
 
   @Test
+  void aCopyJoinsOnlyOnceItsManifestIsStored() throws IOException {
+    start(1, 2);
+    cluster.faults(4).syncCost(bytes -> cluster.cluster().scheduler.spend(200_000_000));
+
+    reassign(1, 2, 4);
+
+    assertThat(cluster.broker(4).insight().replica("t", 0).log().manifest().isCommitted()).isTrue();
+  }
+
+  @Test
   void aConfirmedCopyVotes() throws IOException {
     start(1, 2);
     reassign(1, 2, 4);

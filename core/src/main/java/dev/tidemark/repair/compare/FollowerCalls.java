@@ -38,7 +38,7 @@ public final class FollowerCalls {
       apply(follower, call.operation());
       partitions.markChanged(follower.log().id());
       callback.accept(reply(follower, RangeDigest.of(Status.OK)));
-    } else if (follower.isTruncating()) {
+    } else if (follower.isTruncating() || follower.marks().awaitsStoredCopy()) {
       callback.accept(PeerCall.Result.none(Status.UNAVAILABLE));
     } else if (digest.query().kind() == DigestQuery.Kind.LIVE_RECORDS
         || digest.query().kind() == DigestQuery.Kind.LIVE_AND_KEYLESS_RECORDS) {
