@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.tidemark.repair.compare.ReplicaDifference;
 import dev.tidemark.sim.check.ReplicaLog;
 import dev.tidemark.sim.fault.Forgery;
+import dev.tidemark.virtual.DiskFaults;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -92,9 +93,16 @@ class CopyVotesTest {
   @Test
   void aCopyJoinsOnlyOnceItsManifestIsStored() throws IOException {
     start(1, 2);
-    cluster.faults(4).syncCost(bytes -> cluster.cluster().scheduler.spend(200_000_000));
+    DiskFaults disk = cluster.faults(4);
+    disk.onChange(
+        path -> disk.failAt(path.contains("t-0/tidemark-manifest") ? disk.changes() : -1));
+    cluster.reassign("t", List.of(1, 2, 4));
+    cluster.runForMs(2_000);
+    assertThat(cluster.endOffset(4, "t")).isEqualTo(5);
+    assertThat(cluster.isr("t")).containsExactly(1, 2);
 
-    reassign(1, 2, 4);
+    disk.onChange(path -> {});
+    cluster.await(() -> cluster.isr("t").contains(4));
 
     assertThat(cluster.broker(4).insight().replica("t", 0).log().manifest().isCommitted()).isTrue();
   }
