@@ -37,13 +37,16 @@ class SimulationTest {
     return batch;
   }
 
+  /** Some faults and requests, such as FetchSnapshot, occur in only a few seeds of a hundred. */
+  private static boolean hasDrawnEverything(SimulationBatch batch) {
+    return batch.faultKinds().size() == FaultKind.values().length
+        && NotDrawn.withoutReason(batch.report().total()).isEmpty();
+  }
+
   @Test
   void theGuaranteesHoldUnderAllFaults() {
     SimulationBatch batch = assertHolds(USUAL, RUNS);
-    // Some requests, such as FetchSnapshot, occur in only a few seeds of a hundred.
-    for (long seed = SEED + RUNS;
-        seed < SEED + 3L * RUNS && !NotDrawn.withoutReason(batch.report().total()).isEmpty();
-        seed++) {
+    for (long seed = SEED + RUNS; seed < SEED + 3L * RUNS && !hasDrawnEverything(batch); seed++) {
       assertThat(batch.run(seed).violations()).as("seed %d", seed).isEmpty();
     }
     assertThat(batch.faultKinds()).containsExactly(FaultKind.values());
