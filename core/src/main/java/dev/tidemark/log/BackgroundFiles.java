@@ -75,11 +75,18 @@ final class BackgroundFiles {
               isCommitting = false;
               if (failure == null) {
                 commitManifest();
-              } else {
-                LOG.debug("Cannot write the manifest of {} yet", log.id(), failure);
+              } else if (!status.isClosedOrFailed()) {
+                warnOfManifest(failure);
               }
             }));
     isCommitting = true;
+  }
+
+  private void warnOfManifest(Throwable failure) {
+    String message =
+        failure.getMessage()
+            + "; check the disk, because a new replica stays outside the ISR without its manifest";
+    status.failureLog().warn("Writing the manifest", new IOException(message, failure));
   }
 
   TxnIndexRepair txnIndexRepair() {
