@@ -57,7 +57,7 @@ public final class ReplicaMarks {
    * manifest again, in case an earlier attempt has failed.
    */
   public boolean awaitsStoredCopy() {
-    boolean awaits = copied().endOffset() > 0 && !log.manifest().isCommitted();
+    boolean awaits = copied().endOffset() > 0 && !log.manifest().isCopiedCommitted();
     if (awaits) {
       log.files().saveManifest();
     }

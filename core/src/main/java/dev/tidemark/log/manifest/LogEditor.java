@@ -25,6 +25,9 @@ public final class LogEditor {
    */
   private volatile @Nullable ReplicaManifest durable;
 
+  /** That part of {@link #durable}, which stays known during a write that does not change it. */
+  private volatile ReplicaManifest.@Nullable Copied durableCopied;
+
   private volatile boolean isClosed;
 
   /** Does no I/O. {@code opening} describes the log when the manifest is first needed. */
@@ -44,7 +47,7 @@ public final class LogEditor {
 
   /** Call first for a log that has no file to read. */
   public void startEmpty() {
-    durable = opening.get().applyTo(ReplicaManifest.EMPTY.withRebuilt(true));
+    setDurable(opening.get().applyTo(ReplicaManifest.EMPTY.withRebuilt(true)));
     current.set(durable);
   }
 
@@ -64,7 +67,7 @@ public final class LogEditor {
 
   private synchronized ReplicaManifest load() throws IOException {
     if (current.get() == null) {
-      durable = opening.get().applyTo(ManifestFile.read(dir));
+      setDurable(opening.get().applyTo(ManifestFile.read(dir)));
       current.set(durable);
     }
     return loaded();
@@ -88,6 +91,11 @@ public final class LogEditor {
     return Objects.equals(current.get(), durable);
   }
 
+  /** Whether {@link ReplicaManifest#copied} survives a crash, even if other edits do not yet. */
+  public boolean isCopiedCommitted() {
+    return loaded().copied().equals(durableCopied);
+  }
+
   /** Makes all edits so far durable. Blocks. */
   public synchronized void commit() throws IOException {
     if (isCommitted()) {
@@ -98,8 +106,16 @@ public final class LogEditor {
     }
     durable = null;
     ReplicaManifest latest = loaded();
+    if (!latest.copied().equals(durableCopied)) {
+      durableCopied = null;
+    }
     ManifestFile.write(dir, latest);
-    durable = latest;
+    setDurable(latest);
+  }
+
+  private void setDurable(ReplicaManifest manifest) {
+    durableCopied = manifest.copied();
+    durable = manifest;
   }
 
   /**
