@@ -58,6 +58,7 @@ final class ManyPartitions extends Workload {
     int rounds = trial.sizing.rounds(1);
     for (int round = 0; round < rounds; round++) {
       int controller = cluster.activeController();
+      int epoch = quorumEpoch(cluster);
       int victim = cluster.next(controller);
       Outcome outcome = failOver(cluster, all, victim, controller);
       trial.record(Rows.MANY_PARTITIONS_FAILOVER, outcome.seconds);
@@ -69,6 +70,8 @@ final class ManyPartitions extends Workload {
       }
 
       topics.awaitIsr(all, controller, 2);
+      int epochAfterFailover = quorumEpoch(cluster);
+      trial.record("Controller elections during the failover", epochAfterFailover - epoch);
       startNs = System.nanoTime();
       cluster.launch(victim);
       topics.awaitIsr(all, controller, 3);
@@ -78,6 +81,7 @@ final class ManyPartitions extends Workload {
         topics.writeToEach(all, 1, 0);
         Trial.sleep(SETTLE_SECONDS);
       }
+      trial.record("Controller elections afterwards", quorumEpoch(cluster) - epochAfterFailover);
     }
     if (rounds > 1) {
       int controller = cluster.activeController();
@@ -85,6 +89,11 @@ final class ManyPartitions extends Workload {
           "Failover of the active controller, s",
           failOver(cluster, all, controller, cluster.next(controller)).seconds);
     }
+  }
+
+  /** An election delays a failover, and leaves the next one to a controller with cold code. */
+  private static int quorumEpoch(Cluster cluster) throws Exception {
+    return (int) cluster.admin().describeMetadataQuorum().quorumInfo().get().leaderEpoch();
   }
 
   private record Outcome(int partitions, double seconds, Usage used) {}
