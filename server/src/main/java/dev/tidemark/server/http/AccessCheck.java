@@ -77,10 +77,14 @@ final class AccessCheck {
 
   /**
    * Only a browser is exposed to DNS rebinding. A scraper may come through a proxy under any name.
+   *
+   * <p>A page's script can change or empty Accept-Language and User-Agent, but cannot remove the
+   * former. Node.js sends it too, together with Sec-Fetch-Mode, which a script cannot add and a
+   * browser does not send to a foreign name over plain HTTP.
    */
   private static boolean isFromBrowser(HttpCall call) {
-    return call.header("User-Agent").startsWith("Mozilla/")
-        && !call.header("Accept-Language").isEmpty();
+    return call.hasHeader("Accept-Language")
+        && (!call.hasHeader("Sec-Fetch-Mode") || call.header("User-Agent").startsWith("Mozilla/"));
   }
 
   private boolean isPrivate(String host) {

@@ -202,6 +202,11 @@ public final class HttpCall {
     return head.headers().get(name, "");
   }
 
+  /** True also for a header with an empty value. */
+  boolean hasHeader(String name) {
+    return head.headers().contains(name);
+  }
+
   /** Whether the Content-Type is {@code application/json}. */
   public boolean isJson() {
     return header("Content-Type").split(";", -1)[0].strip().equalsIgnoreCase(HttpReply.JSON);

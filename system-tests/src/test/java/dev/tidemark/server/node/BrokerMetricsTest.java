@@ -248,6 +248,16 @@ class BrokerMetricsTest {
       }
       for (String host : List.of("rebound.test", "local.rebound.test:9404", "1.2.3.4.test")) {
         assertThat(scrape(broker.httpPort(), host + browser)).as(host).startsWith("HTTP/1.1 403");
+        for (String scripted :
+            List.of(
+                "\r\nUser-Agent: Mozilla/5.0\r\nAccept-Language:",
+                "\r\nUser-Agent: node\r\nAccept-Language: *")) {
+          assertThat(scrape(broker.httpPort(), host + scripted))
+              .as(scripted)
+              .startsWith("HTTP/1.1 403");
+        }
+        String nodeJs = "\r\nUser-Agent: node\r\nAccept-Language: *\r\nSec-Fetch-Mode: cors";
+        assertThat(scrape(broker.httpPort(), host + nodeJs)).startsWith("HTTP/1.1 200");
         assertThat(scrape(broker.httpPort(), host))
             .as("a scraper behind a proxy")
             .startsWith("HTTP/1.1 200");
