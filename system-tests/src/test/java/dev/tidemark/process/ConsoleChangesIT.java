@@ -3,6 +3,7 @@ package dev.tidemark.process;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.acl.CapturedLog;
 import dev.tidemark.cli.LocalNodes;
 import dev.tidemark.testing.Await;
 import dev.tidemark.testing.Http;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.logging.Level;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -114,7 +116,12 @@ class ConsoleChangesIT {
     nodes.run("produce large", ("x".repeat(900_000) + "\n").repeat(4)).requireSuccess();
     run("topic set-replication-factor 2 large --throttle 1B/s --max-disk-percent 100");
 
-    Browser.run("changes.cjs", url(1), "admin", password("admin"));
+    try (CapturedLog log =
+        new CapturedLog("dev.tidemark.server.dashboard.ChangeRoutes", Level.INFO)) {
+      Browser.run("changes.cjs", url(1), "admin", password("admin"));
+      assertThat(String.join("\n", log.lines()))
+          .contains("User:admin at 127.0.0.1 requests in the console: reset-offsets[billing");
+    }
 
     assertThat(run("config describe --topic created")).contains("3600000");
     assertThat(

@@ -3,6 +3,7 @@ package dev.tidemark.server.dashboard;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.tidemark.config.SupportedConfigs;
+import dev.tidemark.server.http.HttpCall;
 import dev.tidemark.server.http.HttpException;
 import dev.tidemark.server.http.HttpReply;
 import dev.tidemark.server.http.Parameters;
@@ -17,12 +18,15 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The routes with which the console changes the cluster. A request without {@code confirm} only
  * shows the effect, and returns the value with which to repeat it.
  */
 record ChangeRoutes(PageRoutes pages, Executor worker) {
+  private static final Logger LOG = LoggerFactory.getLogger(ChangeRoutes.class);
   private static final String API = "/dashboard/api/change";
   private static final RouteRule VIEW = RouteRule.cluster(AclOperation.DESCRIBE);
 
@@ -63,7 +67,8 @@ record ChangeRoutes(PageRoutes pages, Executor worker) {
           }
           String asked = kind + Stream.of(query).map(name -> parameters.text(name, "")).toList();
           return CompletableFuture.supplyAsync(
-              () -> run(planner.apply(pages.request(call, parameters)), asked, parameters), worker);
+              () -> run(planner.apply(pages.request(call, parameters)), asked, parameters, call),
+              worker);
         };
     return Route.post(
         API + "/" + kind,
@@ -72,7 +77,7 @@ record ChangeRoutes(PageRoutes pages, Executor worker) {
         Stream.concat(Stream.of(query), Stream.of("confirm")).toArray(String[]::new));
   }
 
-  private static HttpReply run(Change change, String asked, Parameters parameters) {
+  private static HttpReply run(Change change, String asked, Parameters parameters, HttpCall call) {
     String confirm = UUID.nameUUIDFromBytes((asked + change.basis()).getBytes(UTF_8)).toString();
     if (parameters.has("confirm")) {
       if (!parameters.text("confirm").equals(confirm)) {
@@ -81,6 +86,12 @@ record ChangeRoutes(PageRoutes pages, Executor worker) {
             "PREVIEW_OUTDATED",
             "The cluster has changed since the preview, so nothing was done. Preview it again.");
       }
+      // Before the change, whose outcome may stay unknown. Brokers see only this node's identity.
+      LOG.info(
+          "{} at {} requests in the console: {}",
+          call.principal(),
+          call.address().getHostAddress(),
+          asked);
       change.apply().run();
     }
     return JsonReply.of(new Preview(change.effects(), change.warnings(), confirm));
