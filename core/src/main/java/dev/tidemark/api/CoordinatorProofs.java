@@ -56,6 +56,11 @@ public final class CoordinatorProofs {
     }
   }
 
+  /** A client was not told of this coordinator, and so cannot send its heartbeats. */
+  public void onWithheld(TopicPartition partition) {
+    rejectedMs.put(partition, clock.monotonicMs());
+  }
+
   /** When a request last found the partition unproven; {@link Long#MIN_VALUE} if never. */
   public long lastRejectionMs(TopicPartition partition) {
     return rejectedMs.getOrDefault(partition, Long.MIN_VALUE);

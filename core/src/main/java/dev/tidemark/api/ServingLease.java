@@ -179,6 +179,7 @@ public final class ServingLease implements MetadataListener {
         Probe.LEASE_RENEWED_IN_TIME.reached();
         serveHeld(request, handler, needsLeaseToSend);
       } else if (!request.isAbandoned()) {
+        lease.refusals().refuseAll();
         withoutLease.handle(request);
       }
     }

@@ -29,6 +29,7 @@ public final class LeaderLease {
   private final Clock clock;
   private final boolean isNeeded;
   private final List<Runnable> onGranted = new CopyOnWriteArrayList<>();
+  private final Refusals refusals;
   private Runnable renewal = () -> {};
   private long grantedMs = Long.MIN_VALUE; // when the heartbeat that granted the lease was sent
   private volatile Term term;
@@ -43,6 +44,7 @@ public final class LeaderLease {
   private LeaderLease(Clock clock, boolean isNeeded, long sessionMs) {
     this.clock = clock;
     this.isNeeded = isNeeded;
+    this.refusals = new Refusals(() -> isHeld(clock.monotonicMs()));
     this.term =
         new Term(
             Long.MIN_VALUE, isNeeded ? sessionMs - BrokerControlConfig.leaseMs(sessionMs) : 0, 0);
@@ -77,6 +79,17 @@ public final class LeaderLease {
   boolean isEnding(long nowMs) {
     Term current = term;
     return isNeeded && (nowMs + current.marginMs >= current.endMs || !isHeld(nowMs));
+  }
+
+  /** How long it takes until the lease {@linkplain #isEnding is ending}; 0 if it is. */
+  long untilEndingMs(long nowMs) {
+    Term current = term;
+    return Math.max(nowMs + current.marginMs, current.endMs) - current.marginMs - nowMs;
+  }
+
+  /** What the broker refuses while it lacks this lease. */
+  public Refusals refusals() {
+    return refusals;
   }
 
   /** Whether no replica round can take the place of the lease. */
@@ -163,6 +176,7 @@ public final class LeaderLease {
       term = new Term(endMs, isNeeded ? sessionMs - leaseMs : 0, sentWallMs - sentMs);
     }
     if (!wasHeld && isHeld(clock.monotonicMs())) {
+      refusals.onLeaseGranted();
       onGranted.forEach(Runnable::run);
     }
   }

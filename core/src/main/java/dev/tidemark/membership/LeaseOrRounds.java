@@ -2,6 +2,7 @@ package dev.tidemark.membership;
 
 import dev.tidemark.env.Probe;
 import dev.tidemark.env.Shard;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.replica.LeaderProofs;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.WaitingAcknowledgement;
@@ -23,7 +24,8 @@ import java.util.function.Predicate;
  * <p>From the first request that lacks the lease until the renewal, a timer keeps rounds going, so
  * that most requests find a recent one. A leader without one makes requests wait only at the start
  * of that period, when the renewal or a first round is likely to come. Later it rejects them at
- * once, or it would delay the other partitions of their connections.
+ * once, or it would delay the other partitions of their connections. It then counts among the
+ * {@link Refusals}.
  */
 public final class LeaseOrRounds implements LeaderProofs {
   /**
@@ -32,6 +34,7 @@ public final class LeaseOrRounds implements LeaderProofs {
    */
   private static final long RECENT_MS = 3_000;
 
+  private static final long DESERTED_MS = 1_000;
   private static final long WATCH_MS = 1_000;
 
   private static final long TICK_MS = 100;
@@ -47,6 +50,7 @@ public final class LeaseOrRounds implements LeaderProofs {
   private final Predicate<String> allowsUncleanElection;
   private final Consumer<Consumer<PartitionLeader>> forEachLeader;
   private final Shard shard;
+  private final int shardIndex;
   private final Map<PartitionLeader, ArrayDeque<Waiter>> waiting = new LinkedHashMap<>();
 
   /** The acks=1 writes that wait for their commit, unless the lease is renewed first. */
@@ -56,6 +60,7 @@ public final class LeaseOrRounds implements LeaderProofs {
   private long graceStartMs;
   private boolean isTicking;
   private boolean isCheckScheduled;
+  private boolean hasServingLeader; // during a tick
 
   /** {@code allowsUncleanElection} tests a topic's name. */
   public LeaseOrRounds(
@@ -71,6 +76,7 @@ public final class LeaseOrRounds implements LeaderProofs {
     this.forEachLeader = forEachLeader;
     this.allowsUncleanElection = allowsUncleanElection;
     this.shard = shards.shard(shards.here());
+    this.shardIndex = shards.here();
     rounds.setListener(this::scheduleCheck);
     lease.whenGranted(() -> shard.execute(this::check));
     if (lease.isEnabled()) {
@@ -93,10 +99,13 @@ public final class LeaseOrRounds implements LeaderProofs {
     if (holdsLease()) {
       return true;
     }
-    if (!isStrict()) {
-      startTicking();
+    if (isStrict()) {
+      return false;
     }
-    return hasRecentRound(leader);
+    startTicking();
+    boolean isConfirmed = hasRecentRound(leader);
+    lease.refusals().setRefused(leader.log().id(), !isConfirmed && !mayBeProvenSoon(leader));
+    return isConfirmed;
   }
 
   /** An unclean election's winner is not among the replicas that confirm. */
@@ -152,11 +161,17 @@ public final class LeaseOrRounds implements LeaderProofs {
 
   /** Notices the end of the lease even if all clients already wait for responses. */
   private void watchLease() {
-    shard.timers().schedule(WATCH_MS, this::watchLease);
-    if (needsRounds()) {
+    long untilEndingMs = lease.untilEndingMs(nowMs());
+    shard
+        .timers()
+        .schedule(
+            untilEndingMs > 0 ? Math.min(untilEndingMs, WATCH_MS) : WATCH_MS, this::watchLease);
+    if (!isTicking && needsRounds()) {
       forEachLeader.accept(
           leader -> {
-            if (leader.awaitsCommit()) {
+            LogId id = leader.log().id();
+            // No client would come to a refused partition, so only a round can end the refusal.
+            if (leader.awaitsCommit() || lease.refusals().isRefused(id.topic(), id.partition())) {
               startTicking();
             }
           });
@@ -171,7 +186,15 @@ public final class LeaseOrRounds implements LeaderProofs {
     return !leader.isStopped()
         && !isStrict()
         && (nowMs < graceStartMs + lease.renewalWaitMs(graceStartMs)
-            || lease.electionWaitMs(graceStartMs, nowMs) > 0);
+            || (lease.electionWaitMs(graceStartMs, nowMs) > 0 && !isDeserted(leader)));
+  }
+
+  /**
+   * A broker that is cut off sees the same as one that waits for a controller election. But an
+   * election leaves it some of its followers.
+   */
+  private boolean isDeserted(PartitionLeader leader) {
+    return leader.isDesertedSince(rounds.startedWithin(DESERTED_MS));
   }
 
   private void startTicking() {
@@ -189,7 +212,7 @@ public final class LeaseOrRounds implements LeaderProofs {
   private void tick() {
     isTicking = !waiting.isEmpty() || !awaitingRenewal.isEmpty() || needsRounds();
     if (!isTicking) {
-
+      lease.refusals().setConfirmed(shardIndex, false);
       return;
     }
     shard.timers().schedule(TICK_MS, this::tick);
@@ -200,12 +223,16 @@ public final class LeaseOrRounds implements LeaderProofs {
     lastTickMs = nowMs;
     long unused = rounds.request();
     check();
+    hasServingLeader = false;
     forEachLeader.accept(this::failWritesIfUnproven);
+    lease.refusals().setConfirmed(shardIndex, hasServingLeader);
   }
 
   /** Lets the clients of a deposed leader move on, instead of waiting for their request timeout. */
   private void failWritesIfUnproven(PartitionLeader leader) {
-    if (leader.awaitsCommit() && !mayServe(leader) && !mayBeProvenSoon(leader)) {
+    if (mayServe(leader)) {
+      hasServingLeader = true;
+    } else if (leader.awaitsCommit() && !mayBeProvenSoon(leader)) {
       leader.failUncommitted();
     }
   }
@@ -243,6 +270,7 @@ public final class LeaseOrRounds implements LeaderProofs {
       if (byRound) {
         Probe.PROVEN_BY_REPLICAS.reached();
       }
+      lease.refusals().setRefused(leader.log().id(), !isProven);
       queue.remove().done.accept(isProven);
     }
   }

@@ -63,6 +63,7 @@ public final class Request {
   private int frameUsers;
   private boolean suspended;
   private boolean blocksConnection;
+  private boolean closesConnection;
   private boolean abandoned;
   private boolean completed;
   private boolean failing;
@@ -318,6 +319,14 @@ public final class Request {
   /** Closes the client's connection, to signal an error for a request that gets no response. */
   public void closeConnection(String reason) {
     owner.closeFor(reason);
+  }
+
+  /** Closes the client's connection after this request's response. No later request starts. */
+  public void closeAfterResponse(String reason) {
+    if (!closesConnection) {
+      closesConnection = true;
+      owner.closeAfterResponses(reason);
+    }
   }
 
   /**

@@ -99,6 +99,11 @@ final class ShardHandoff implements RequestOwner {
   }
 
   @Override
+  public void closeAfterResponses(String reason) {
+    onOrigin(source -> source.closeAfterResponse(reason));
+  }
+
+  @Override
   public void setClientSoftware(ClientInformation software) {
     onOrigin(source -> source.setClientSoftware(software));
   }

@@ -253,6 +253,11 @@ final class SlicedRequest implements RequestOwner {
   }
 
   @Override
+  public void closeAfterResponses(String reason) {
+    whole.closeAfterResponse(reason);
+  }
+
+  @Override
   public ClientContext client() {
     return whole.client();
   }

@@ -168,6 +168,13 @@ final class ControlPlane {
             : new RaftMetadataLog(
                 logDir, quorumConfig(identity, advertised, stored), control, dialers.quorum());
     log = opened;
+    WitnessedProbe probe =
+        new WitnessedProbe(
+            config.nodeId(),
+            new ListenerProbe(dialers.probe(), cluster.interBrokerListener()),
+            this::voters,
+            dialers.quorum(),
+            control.timers());
     Controller localController =
         new Controller(
             opened,
@@ -176,14 +183,13 @@ final class ControlPlane {
             data,
             controllerConfig(),
             cluster.brokerControl(identity.clusterId()),
-            cluster.isStandalone()
-                ? BrokerProbe.none()
-                : new ListenerProbe(dialers.probe(), cluster.interBrokerListener()));
+            cluster.isStandalone() ? BrokerProbe.none() : probe);
     controller = localController;
     localController.bootstrapWith(BootstrapRecords.read(logDir));
     localController.onLeaderChange(this::onLeaderChange);
     if (opened instanceof RaftMetadataLog raft && cluster.isController()) {
-      ControllerHandlers.register(registry, localController, raft, config, identity, control);
+      ControllerHandlers.register(
+          registry, localController, raft, probe, config, identity, control);
       localController.manageMembers(
           raft, quorumConfig(identity, advertised, stored), dialers.quorum());
     }

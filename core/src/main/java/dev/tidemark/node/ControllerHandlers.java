@@ -26,8 +26,10 @@ import dev.tidemark.logdir.LogDirIdentity;
 import dev.tidemark.network.AccessRule;
 import dev.tidemark.network.EnvelopeHandler;
 import dev.tidemark.network.HandlerRegistry;
+import dev.tidemark.network.RequestHandler;
 import dev.tidemark.partition.OfflinePartitions;
 import dev.tidemark.quorum.RaftMetadataLog;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
@@ -43,6 +45,7 @@ final class ControllerHandlers {
       HandlerRegistry registry,
       Controller controller,
       RaftMetadataLog log,
+      WitnessedProbe probe,
       BrokerConfig config,
       LogDirIdentity identity,
       Shard control) {
@@ -57,7 +60,7 @@ final class ControllerHandlers {
             config.nodeId()));
     QuorumHandler quorum = new QuorumHandler(log);
     RaftMetadataLog.handled().forEach(api -> registry.add(api, quorumRule(api), quorum));
-    register(registry, calls);
+    register(registry, calls, allocation -> probe.asWitness(controller::image, allocation));
     SecurityHandlers.register(registry, controller::image, calls, handler -> handler);
     AdminHandlers.register(
         registry,
@@ -92,7 +95,8 @@ final class ControllerHandlers {
   }
 
   /** Registers the APIs that brokers use. */
-  static void register(HandlerRegistry registry, ControllerCalls controller) {
+  static void register(
+      HandlerRegistry registry, ControllerCalls controller, UnaryOperator<RequestHandler> witness) {
     registry
         .add(
             ApiKeys.BROKER_REGISTRATION,
@@ -109,7 +113,7 @@ final class ControllerHandlers {
         .add(
             ApiKeys.ALLOCATE_PRODUCER_IDS,
             AccessRule.cluster(CLUSTER_ACTION),
-            new AllocateProducerIdsHandler(controller))
+            witness.apply(new AllocateProducerIdsHandler(controller)))
         .add(
             ApiKeys.ASSIGN_REPLICAS_TO_DIRS,
             AccessRule.cluster(CLUSTER_ACTION),

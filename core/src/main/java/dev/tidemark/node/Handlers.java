@@ -7,6 +7,7 @@ import static org.apache.kafka.common.acl.AclOperation.DESCRIBE_CONFIGS;
 import dev.tidemark.acl.Authorization;
 import dev.tidemark.api.ClusterNodes;
 import dev.tidemark.api.FreeSpaceCheck;
+import dev.tidemark.api.LeaderRouting;
 import dev.tidemark.api.LeasedRegistry;
 import dev.tidemark.api.ServingLease;
 import dev.tidemark.api.access.ApiRule;
@@ -66,6 +67,7 @@ import dev.tidemark.repair.compare.CompareHandler;
 import dev.tidemark.repair.scrub.CheckHandler;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.shard.ShardCalls;
+import dev.tidemark.shard.WaitLimit;
 import dev.tidemark.topic.AutoTopicCreation;
 import dev.tidemark.topic.SpaceForPartitions;
 import dev.tidemark.transaction.ProducerIds;
@@ -82,6 +84,9 @@ import org.jspecify.annotations.Nullable;
  * not route requests to a partition's shard.
  */
 final class Handlers {
+  /** Many times a healthy controller's commit, and less than Kafka's pause without a quorum. */
+  private static final long CONTROLLER_WAIT_MS = 400;
+
   private final BrokerConfig config;
   private final ShardCalls<DataShard> shards;
   private final Shard data;
@@ -164,7 +169,7 @@ final class Handlers {
     HostedLogs logs = first.storage().logs();
     SpaceForPartitions freeSpace =
         new FreeSpaceCheck(config.nodeId(), logs::logDirStatuses, logs::suspectLogDirs);
-    ProducerIds producerIds = new ProducerIds(controller.producerIdBlocks());
+    ProducerIds producerIds = new ProducerIds(controller.producerIdBlocks(), controllerWait());
     producerIds.prefetch(); // so that the first producer need not wait for a sync
     peers =
         new InterBroker(
@@ -182,7 +187,7 @@ final class Handlers {
     transactions = new Transactions(config, peers, partitions, producerIds, markers);
     transactions.register(registry, first.lease());
     registerLogDirs(registry, first.router(), logs::logDirStatuses);
-    registerMetadata(registry, controller, membership.clusterId(), freeSpace);
+    registerMetadata(registry, membership, freeSpace);
     registerTopics(registry, controller, freeSpace);
     registerConfigs(registry, controller);
     SecurityHandlers.register(
@@ -229,20 +234,28 @@ final class Handlers {
             new LostTailHandler(new AlterReplicaLogDirsHandler(moves), tails));
   }
 
+  private WaitLimit controllerWait() {
+    return config.cluster().isStandalone()
+        ? WaitLimit.NONE
+        : WaitLimit.of(data.timers(), CONTROLLER_WAIT_MS);
+  }
+
   private void registerMetadata(
-      HandlerRegistry registry,
-      ControllerAccess controller,
-      String clusterId,
-      SpaceForPartitions freeSpace) {
+      HandlerRegistry registry, Membership membership, SpaceForPartitions freeSpace) {
+    ControllerAccess controller = membership.controller();
+    LeaderRouting routing = new LeaderRouting(config.nodeId(), membership.lease().refusals());
     ClusterNodes nodes =
-        new ClusterNodes(view, clusterId, config.nodeId(), offline, controller::activeController);
-    creation = new AutoTopicCreation(controller.topicCreator(), freeSpace, view, config.texts());
+        new ClusterNodes(
+            view, membership.clusterId(), config.nodeId(), offline, controller::activeController);
+    creation =
+        new AutoTopicCreation(
+            controller.topicCreator(), freeSpace, view, config.texts(), controllerWait());
     registry
         .add(
             ApiKeys.METADATA,
             ApiRule.METADATA,
             new MetadataHandler(
-                nodes, creation, config.autoCreateTopicsEnable(), registry::permissionsOf))
+                nodes, routing, creation, config.autoCreateTopicsEnable(), registry::permissionsOf))
         .add(ApiKeys.DESCRIBE_CLUSTER, ApiRule.DESCRIBE_BROKERS, new DescribeClusterHandler(nodes))
         .add(
             ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
@@ -264,7 +277,8 @@ final class Handlers {
         .add(
             ApiKeys.FIND_COORDINATOR,
             ApiRule.FIND_COORDINATOR,
-            new FindCoordinatorHandler(nodes, creation, groups));
+            new FindCoordinatorHandler(
+                nodes, routing, shards.local().lease().coordinators(), creation, groups));
   }
 
   private void registerTopics(

@@ -79,6 +79,7 @@ final class RaftNode {
   private final QuorumNodeConfig config;
   private final StandaloneVoterGuard standalone;
   private final ShortenedLogGuard shortened;
+  private @Nullable SyncProbe syncProbe;
   private Timers.@Nullable Timer timer;
   private @Nullable RuntimeException listenerFailure;
   private long requests;
@@ -209,6 +210,7 @@ final class RaftNode {
           config.nodeId(),
           RefetchMarker.SEE_RUNBOOK);
     }
+    syncProbe = new SyncProbe(dir, shard, floor, this::turn);
     client.register(new RaftListener());
     turn();
   }
@@ -287,6 +289,9 @@ final class RaftNode {
           }
           LeaderAndEpoch current = client.leaderAndEpoch();
           pause.update(current.epoch(), current.leaderId().isPresent());
+          if (syncProbe != null) {
+            syncProbe.update(current.leaderId().isPresent());
+          }
           if (current.isLeader(config.nodeId())) {
             floor.onLeading(
                 client.logEndOffset(), client.highWatermark().orElse(-1), time.milliseconds());
@@ -339,6 +344,9 @@ final class RaftNode {
 
   private void stop() {
     isClosed = true;
+    if (syncProbe != null) {
+      syncProbe.stop();
+    }
     outbox.drop();
     channel.close();
     metrics.close();

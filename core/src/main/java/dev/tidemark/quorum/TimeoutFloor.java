@@ -35,6 +35,10 @@ final class TimeoutFloor {
     return Math.max(SYNCS_PER_ROUND * syncMs, forResponsesMs);
   }
 
+  boolean isRaisedBySyncs() {
+    return SYNCS_PER_ROUND * syncMs > electionTimeoutMs;
+  }
+
   /** Records the duration of a local sync. A slow one is forgotten after a few fast ones. */
   void onSync(long durationMs) {
     long repeatedMs = Math.min(lastSyncMs, durationMs); // a single stall is no slow disk

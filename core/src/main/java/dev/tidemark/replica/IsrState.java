@@ -8,8 +8,10 @@ import dev.tidemark.replica.isr.FollowerProof;
 import dev.tidemark.replica.isr.IsrMember;
 import dev.tidemark.replica.isr.IsrProposal;
 import dev.tidemark.replica.isr.IsrVerdict;
+import dev.tidemark.replica.isr.JoinHold;
 import dev.tidemark.replica.isr.ReplicaProgress;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.Errors;
@@ -42,6 +44,9 @@ final class IsrState {
 
   /** After a rejected proposal, no follower is proposed for the ISR for this long. */
   static final long REJECTED_BACKOFF_MS = 500;
+
+  /** A reachable follower fetches at least this often with the default configs. */
+  private static final long CONTACT_MS = 1_000;
 
   /** The partition's leader. */
   @FunctionalInterface
@@ -121,7 +126,7 @@ final class IsrState {
       // proposal, and that metadata may arrive before the response.
       backoffUntilMs = nowMs + REJECTED_BACKOFF_MS;
     }
-    markRemovedByController(state.isr());
+    markRemovedByController(state.isr(), nowMs);
     transitionToCommitted(state, nowMs);
     return true;
   }
@@ -130,15 +135,17 @@ final class IsrState {
    * Marks the followers that the controller itself removed from the ISR, since their brokers are
    * probably about to be fenced. The controller fences a broker only after removing it from all
    * ISRs, which can take several metadata batches. Proposing such a follower again meanwhile would
-   * make the high watermark wait for it.
+   * make the high watermark wait for it. So would proposing it after it is unfenced, while its
+   * Fetch connection is still stalled.
    */
-  private void markRemovedByController(List<Integer> isr) {
+  private void markRemovedByController(List<Integer> isr, long nowMs) {
     for (ReplicaProgress follower : followers) {
       int broker = follower.brokerId();
       if (committed.contains(broker)
           && !isr.contains(broker)
           && (proposed == null || proposed.contains(broker))) {
         follower.setAwaitsFencing(true);
+        follower.requireContactSince(nowMs - CONTACT_MS);
       }
     }
   }
@@ -329,6 +336,11 @@ final class IsrState {
         && lacking <= (quorum == null || quorum.isDraining() ? 0 : quorum.slack());
   }
 
+  boolean anyFollowerInSync(Predicate<ReplicaProgress> test) {
+    return Arrays.stream(followers)
+        .anyMatch(follower -> committed.contains(follower.brokerId()) && test.test(follower));
+  }
+
   int commitSlack() {
     return quorum == null ? 0 : quorum.slack();
   }
@@ -340,8 +352,7 @@ final class IsrState {
 
   /**
    * The lowest end offset of the replicas that the high watermark waits for. These are the maximal
-   * ISR, plus the eligible followers outside it that are caught up; waiting for them lets them
-   * reach the high watermark and join.
+   * ISR, and for a moment the followers that are about to join it; see {@link JoinHold}.
    *
    * @param ownEndOffset the leader's stored end offset
    * @param leaderEndOffset the leader's log end offset, against which follower lag is measured
@@ -390,7 +401,19 @@ final class IsrState {
 
   private boolean isWaitedFor(ReplicaProgress follower, long leaderEndOffset, long nowMs) {
     return follower.isInMaximalIsr()
-        || (follower.isCaughtUp(leaderEndOffset, context.lag(), nowMs) && isEligible(follower));
+        || (follower.isHeldFor() && isAboutToJoin(follower, leaderEndOffset, nowMs));
+  }
+
+  private boolean isAboutToJoin(ReplicaProgress follower, long leaderEndOffset, long nowMs) {
+    return follower.isCaughtUp(leaderEndOffset, context.lag(), nowMs) && isEligible(follower);
+  }
+
+  /** Call after a follower's progress. {@code onEnded} runs when a hold that it starts ends. */
+  void maybeHoldFor(ReplicaProgress follower, long leaderEndOffset, long nowMs, Runnable onEnded) {
+    if ((quorum == null || quorum.isDraining())
+        && isAboutToJoin(follower, leaderEndOffset, nowMs)) {
+      follower.renewHold(nowMs, context.timers(), onEnded);
+    }
   }
 
   private boolean isEligible(ReplicaProgress follower) {
@@ -476,7 +499,9 @@ final class IsrState {
       if (proposalNumber != before) {
         return; // the response may already have arrived and moved the high watermark
       }
-      if (!follower.awaitsFencing() && follower.isCaughtUp(leaderEndOffset, context.lag(), nowMs)) {
+      if (!follower.awaitsFencing()
+          && follower.isReachable(context.contacts().lastFetchMs(follower.brokerId(), id))
+          && follower.isCaughtUp(leaderEndOffset, context.lag(), nowMs)) {
         maybeExpand(follower, highWatermark, epochStartOffset, leaderEndOffset, nowMs);
       }
     }

@@ -599,6 +599,21 @@ public final class PartitionLeader extends PartitionReplica {
     ReplicaProgress follower = isrState.progressOf(fetch.replicaId());
     if (follower != null && reads().validate(fetch) == Errors.NONE) {
       follower.onCaughtUpAsOf(timeMs);
+      maybeHoldFor(follower);
+    }
+  }
+
+  private void maybeHoldFor(ReplicaProgress follower) {
+    if (!follower.isInMaximalIsr()) {
+      isrState.maybeHoldFor(
+          follower,
+          log().logEndOffset(),
+          context().clock().monotonicMs(),
+          () -> {
+            if (!isStopped()) {
+              advanceHighWatermark();
+            }
+          });
     }
   }
 
@@ -622,6 +637,7 @@ public final class PartitionLeader extends PartitionReplica {
       context().repairs().onHigherStart(this, follower.proof());
     }
     isrState.maybeExpand(follower, highWatermark(), epochStartOffset, end, nowMs);
+    maybeHoldFor(follower);
     advanceHighWatermark();
     if (follower.logStartOffset() != startBefore) {
       observers.onLowWatermark(this);
@@ -690,11 +706,18 @@ public final class PartitionLeader extends PartitionReplica {
   public boolean hasConfirmedRound(long minRound) {
     return !isStopped()
         && !isDraining()
-        && isrState.couldCommit(
-            follower ->
-                follower.confirmedRound() >= minRound
-                    || observers.confirmedRound(follower.brokerId(), leaderEpoch()) >= minRound,
-            minInSyncReplicas);
+        && isrState.couldCommit(follower -> hasConfirmed(follower, minRound), minInSyncReplicas);
+  }
+
+  /** Whether the ISR has followers, and none has confirmed {@code minRound} or a later round. */
+  public boolean isDesertedSince(long minRound) {
+    return isrState.committed().size() > 1
+        && !isrState.anyFollowerInSync(follower -> hasConfirmed(follower, minRound));
+  }
+
+  private boolean hasConfirmed(ReplicaProgress follower, long minRound) {
+    return follower.confirmedRound() >= minRound
+        || observers.confirmedRound(follower.brokerId(), leaderEpoch()) >= minRound;
   }
 
   /**

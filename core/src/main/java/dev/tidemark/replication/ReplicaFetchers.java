@@ -22,6 +22,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,6 +111,13 @@ final class ReplicaFetchers implements RoleListener {
         .anyMatch(one -> !one.share().placement().equals(placements.apply(one.brokerId())))) {
       leaders.keySet().forEach(this::onFollowing);
     }
+  }
+
+  /** Reconnects the stalled fetchers of the leaders that pass the test. */
+  void reconnectStalled(IntPredicate leaderIds) {
+    List.copyOf(byLeader.values()).stream()
+        .filter(fetcher -> leaderIds.test(fetcher.leaderId()))
+        .forEach(ReplicaFetcher::reconnectIfStalled);
   }
 
   private void move() {

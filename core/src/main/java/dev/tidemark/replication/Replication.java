@@ -29,7 +29,9 @@ import dev.tidemark.replica.isr.ReplicaRounds;
 import dev.tidemark.shard.ShardPlacement.Share;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.PartitionRegistration;
@@ -99,8 +101,18 @@ public final class Replication {
         (delta, image) -> {
           if (delta.clusterDelta() != null) {
             fetchers.onBrokersChanged();
+            reconnectAfterUnfencing(delta.clusterDelta().changedBrokers().keySet());
           }
         });
+  }
+
+  /**
+   * Takes any change of an unfenced broker for its return, since a broker that was cut off may
+   * learn of its fencing and unfencing together.
+   */
+  private void reconnectAfterUnfencing(Set<Integer> changed) {
+    IntPredicate hasReturned = id -> changed.contains(id) && brokers.isAlive(id);
+    fetchers.reconnectStalled(hasReturned.test(nodeId) ? brokers::isAlive : hasReturned);
   }
 
   /**

@@ -2,11 +2,13 @@ package dev.tidemark.topic;
 
 import dev.tidemark.config.InternalTopicConfig;
 import dev.tidemark.env.Reply;
+import dev.tidemark.env.Timers;
 import dev.tidemark.metadata.DefaultReplicationFactor;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.protocol.ErrorText;
 import dev.tidemark.shard.Failures;
 import dev.tidemark.shard.Join;
+import dev.tidemark.shard.WaitLimit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -28,13 +30,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Creates topics on first use. Kafka makes the client retry, whereas here the request waits for the
- * creation, so a client's first record is written sooner. Owned by the data shard.
+ * creation if that is quick, so a client's first record is written sooner. Owned by the data shard.
  */
 public final class AutoTopicCreation {
   private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.api.AutoTopicCreation");
 
   /** The most topics that one request may auto-create. */
   public static final int MAX_TOPICS = 1000;
+
+  /** Requests that do not wait start no further creations beyond this many. */
+  private static final int MAX_PENDING_TOPICS = 10 * MAX_TOPICS;
 
   private static final int MAX_FAILURE_CHARS = 300;
 
@@ -44,13 +49,19 @@ public final class AutoTopicCreation {
   private final Map<String, List<Join>> waiting = new HashMap<>();
   private final Map<String, String> properties;
   private final Map<String, String> failures = new LinkedHashMap<>();
+  private final WaitLimit waitLimit;
   private String lastFailure = "";
+
+  /** Whether a wait has timed out since the controller's last response. */
+  private boolean isControllerLate;
 
   public AutoTopicCreation(
       TopicCreator creator,
       SpaceForPartitions freeSpace,
       MetadataView view,
-      Map<String, String> properties) {
+      Map<String, String> properties,
+      WaitLimit waitLimit) {
+    this.waitLimit = waitLimit;
     this.creator = creator;
     this.freeSpace = freeSpace;
     this.view = view;
@@ -63,6 +74,29 @@ public final class AutoTopicCreation {
    */
   public void create(Collection<String> names, Runnable done) {
     create(names, this::defaultTopic, done);
+  }
+
+  /**
+   * Like {@link #create(Collection, Runnable)}, for a request that others may queue behind. Runs
+   * {@code done} at the latest when the wait limit has passed, and at once while the controller is
+   * known to be late. The creation goes on.
+   */
+  public void createWithinLimit(Collection<String> names, Runnable done) {
+    if (isControllerLate) {
+      if (waiting.size() < MAX_PENDING_TOPICS) {
+        create(names.stream().filter(name -> !isPending(name)).toList(), () -> {});
+      }
+      done.run();
+      return;
+    }
+    LimitedWait wait = new LimitedWait(done);
+    create(names, wait::end);
+    wait.limit();
+  }
+
+  /** Whether the topic's creation was requested, and has no result yet. */
+  public boolean isPending(String name) {
+    return waiting.containsKey(name);
   }
 
   /** Creates each missing topic with the layout and configs that {@code topicFactory} returns. */
@@ -153,6 +187,38 @@ public final class AutoTopicCreation {
     }
   }
 
+  /** Runs a callback once: when its topics have a result, or when the wait limit has passed. */
+  private final class LimitedWait {
+    private @Nullable Runnable done;
+    private Timers.@Nullable Timer timer;
+
+    LimitedWait(Runnable done) {
+      this.done = done;
+    }
+
+    void limit() {
+      if (done != null) {
+        timer =
+            waitLimit.start(
+                () -> {
+                  isControllerLate = true;
+                  end();
+                });
+      }
+    }
+
+    void end() {
+      Runnable callback = done;
+      done = null;
+      if (timer != null) {
+        timer.cancel();
+      }
+      if (callback != null) {
+        callback.run();
+      }
+    }
+  }
+
   /** Handles the controller's response. */
   private final class CreationReply implements Reply<CreateTopicsResponseData> {
     private final List<String> names;
@@ -163,6 +229,7 @@ public final class AutoTopicCreation {
 
     @Override
     public void succeed(CreateTopicsResponseData result) {
+      isControllerLate = false;
       for (CreatableTopicResult topic : result.topics()) {
         Errors error = Errors.forCode(topic.errorCode());
         InternalTopicConfig internal = internalConfig(topic.name());

@@ -1,7 +1,9 @@
 package dev.tidemark.transaction;
 
 import dev.tidemark.env.Reply;
+import dev.tidemark.env.Timers;
 import dev.tidemark.shard.Failures;
+import dev.tidemark.shard.WaitLimit;
 import java.util.ArrayDeque;
 import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
 import org.apache.kafka.server.common.ProducerIdsBlock;
@@ -16,12 +18,16 @@ public final class ProducerIds {
   private static final int MAX_WAITING = 10_000;
 
   private final BlockSource source;
+  private final WaitLimit waitLimit;
   private final ArrayDeque<Reply<Long>> waiting = new ArrayDeque<>();
   private ProducerIdsBlock block = ProducerIdsBlock.EMPTY;
   private ProducerIdsBlock spare = ProducerIdsBlock.EMPTY;
   private boolean requestInFlight;
 
-  public ProducerIds(BlockSource source) {
+  private boolean isBlockLate;
+
+  public ProducerIds(BlockSource source, WaitLimit waitLimit) {
+    this.waitLimit = waitLimit;
     this.source = source;
   }
 
@@ -38,7 +44,7 @@ public final class ProducerIds {
     }
   }
 
-  /** Allocates the next id, immediately or once a block arrives. */
+  /** Allocates the next id, immediately or once a block arrives within the wait limit. */
   public void next(Reply<Long> reply) {
     var id = block.claimNextId();
     if (id.isEmpty() && !spare.equals(ProducerIdsBlock.EMPTY)) {
@@ -52,6 +58,8 @@ public final class ProducerIds {
         requestBlock();
       }
       reply.succeed(id.get());
+    } else if (isBlockLate) {
+      reply.fail(lateBlock());
     } else if (waiting.size() >= MAX_WAITING) {
       reply.fail(
           new CoordinatorLoadInProgressException(
@@ -66,23 +74,42 @@ public final class ProducerIds {
     if (requestInFlight) {
       return;
     }
-    requestInFlight = true;
+    Timers.Timer limit =
+        waitLimit.start(
+            () -> {
+              isBlockLate = true;
+              failWaiting(lateBlock());
+            });
+    Runnable endRequest =
+        () -> {
+          limit.cancel();
+          requestInFlight = false;
+          isBlockLate = false;
+        };
+    requestInFlight = true; // set before the call, since the source may reply at once
     Reply<ProducerIdsBlock> reply =
         Reply.of(
             next -> {
-              requestInFlight = false;
+              endRequest.run();
               spare = next;
               serveWaiting();
             },
             cause -> {
-              requestInFlight = false;
-              while (!waiting.isEmpty()) {
-                waiting.remove().fail(cause);
-              }
+              endRequest.run();
+              failWaiting(cause);
             });
-    Failures.runOrUndo(
-        () -> source.next(reply),
-        () -> requestInFlight = false); // set before the call, since the source may reply at once
+    Failures.runOrUndo(() -> source.next(reply), endRequest::run);
+  }
+
+  private static RuntimeException lateBlock() {
+    return new CoordinatorLoadInProgressException(
+        "The controller has not allocated producer ids yet; try again");
+  }
+
+  private void failWaiting(Throwable cause) {
+    while (!waiting.isEmpty()) {
+      waiting.remove().fail(cause);
+    }
   }
 
   private void serveWaiting() {

@@ -76,7 +76,8 @@ class ControllerRequestsTest {
             });
     controller.start();
     runAll();
-    ControllerHandlers.register(registry, new ControllerCalls(controller, control, data));
+    ControllerHandlers.register(
+        registry, new ControllerCalls(controller, control, data), handler -> handler);
   }
 
   private ClientConnection newConnection() {

@@ -11,8 +11,8 @@ import dev.tidemark.replica.isr.FollowerFetch;
 import dev.tidemark.replica.isr.IsrMember;
 import dev.tidemark.replica.isr.IsrProposal;
 import dev.tidemark.replica.isr.IsrProposals;
+import dev.tidemark.replica.isr.JoinHold;
 import dev.tidemark.replica.isr.LagRule;
-import dev.tidemark.replica.isr.ReplicaProgress;
 import dev.tidemark.shard.ShardPlacement.Share;
 import dev.tidemark.virtual.VirtualClock;
 import dev.tidemark.virtual.VirtualTimers;
@@ -96,12 +96,17 @@ class IsrStateTest {
   }
 
   private void fetch(int follower, long offset, long leaderEnd) {
-    ReplicaProgress progress = isr.progressOf(follower);
-    progress.onFetch(
-        new FollowerFetch(follower, BROKER_EPOCH, 4, offset, 4, 0, 0, 1000, true),
-        leaderEnd,
-        now());
-    isr.maybeExpand(progress, 0, 0, leaderEnd, now());
+    recordFetch(follower, offset, leaderEnd);
+    isr.maybeExpand(isr.progressOf(follower), 0, 0, leaderEnd, now());
+  }
+
+  private void recordFetch(int follower, long offset, long leaderEnd) {
+    contacts.recordFetch(follower, ID, now());
+    isr.progressOf(follower)
+        .onFetch(
+            new FollowerFetch(follower, BROKER_EPOCH, 4, offset, 4, 0, 0, 1000, true),
+            leaderEnd,
+            now());
   }
 
   private void respond(Errors error, CommittedIsr committed) {
@@ -288,19 +293,20 @@ class IsrStateTest {
   }
 
   @Test
-  void aCaughtUpFollowerOutsideTheIsrIsAwaitedUnlessItIsIneligible() {
+  void aFollowerThatKeepsPaceIsAwaitedBrieflyUnlessItIsIneligible() {
     // KAFKA-15021
-    fetch(2, 20, 20);
-    ineligible.add(3);
-    fetch(3, 20, 20);
-    fetch(3, 20, 30); // it kept up until a moment ago
-    assertThat(isr.minEndOffset(30, 30, now())).isEqualTo(20);
     fetch(2, 30, 30);
+    recordFetch(3, 10, 20);
+    recordFetch(3, 20, 30); // it has what the leader had at its previous fetch
+    isr.maybeHoldFor(isr.progressOf(3), 30, now(), () -> changes++);
+    assertThat(isr.minEndOffset(30, 30, now())).isEqualTo(20);
+    ineligible.add(3);
     assertThat(isr.minEndOffset(30, 30, now())).isEqualTo(30);
     ineligible.remove(3);
     assertThat(isr.minEndOffset(30, 30, now())).isEqualTo(20);
-    timers.advanceMs(LAG_MS + 1);
+    timers.advanceMs(JoinHold.MIN_MS);
     assertThat(isr.minEndOffset(30, 30, now())).isEqualTo(30);
+    assertThat(changes).isEqualTo(1);
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.shard.WaitLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,8 @@ class AutoTopicCreationTest {
             (request, reply) -> request.topics().forEach(topic -> requested.add(topic.name())),
             (onAvailable, onUnavailable) -> onAvailable.run(),
             new MetadataView(),
-            Map.of());
+            Map.of(),
+            WaitLimit.NONE);
 
     assertThatIllegalStateException()
         .isThrownBy(

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.tidemark.env.Reply;
+import dev.tidemark.shard.WaitLimit;
+import dev.tidemark.virtual.FakeShard;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.server.common.ProducerIdsBlock;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +25,8 @@ class ProducerIdsTest {
                 throw new IllegalStateException("a bug");
               }
               reply.succeed(new ProducerIdsBlock(1, 0, 10));
-            });
+            },
+            WaitLimit.NONE);
     List<Long> served = new ArrayList<>();
 
     assertThatIllegalStateException().isThrownBy(() -> ids.next(Reply.of(id -> {}, cause -> {})));
@@ -40,7 +44,8 @@ class ProducerIdsTest {
                 throw new StackOverflowError();
               }
               reply.succeed(new ProducerIdsBlock(1, 0, 10));
-            });
+            },
+            WaitLimit.NONE);
     List<Long> served = new ArrayList<>();
 
     assertThatExceptionOfType(StackOverflowError.class)
@@ -51,9 +56,28 @@ class ProducerIdsTest {
   }
 
   @Test
+  void producersDoNotWaitLongForABlock() {
+    FakeShard shard = new FakeShard();
+    List<Reply<ProducerIdsBlock>> pending = new ArrayList<>();
+    ProducerIds ids = new ProducerIds(pending::add, WaitLimit.of(shard.timers(), 400));
+    List<Object> results = new ArrayList<>();
+    Reply<Long> reply = Reply.of(results::add, cause -> results.add(Errors.forException(cause)));
+
+    ids.next(reply);
+    shard.advance(400);
+    ids.next(reply);
+    pending.get(0).succeed(new ProducerIdsBlock(1, 7, 10));
+    ids.next(reply);
+
+    Errors retry = Errors.COORDINATOR_LOAD_IN_PROGRESS;
+    assertThat(results).containsExactly(retry, retry, 7L);
+  }
+
+  @Test
   void theNextBlockIsReservedBeforeItIsNeeded() {
     ProducerIds ids =
-        new ProducerIds(reply -> reply.succeed(new ProducerIdsBlock(1, 100L * requests++, 4)));
+        new ProducerIds(
+            reply -> reply.succeed(new ProducerIdsBlock(1, 100L * requests++, 4)), WaitLimit.NONE);
     List<Long> served = new ArrayList<>();
 
     for (int i = 0; i < 7; i++) {

@@ -125,6 +125,10 @@ public enum Probe {
   LEASE_LAPSED,
   /** A leader without a lease served a request after a replica round. */
   PROVEN_BY_REPLICAS,
+  /** A broker that proves no leadership closes a connection, so that its client asks another. */
+  CLIENT_SENT_ELSEWHERE,
+  /** A fetcher replaces a silent connection, because its broker or the leader was unfenced. */
+  STALLED_FETCHER_RECONNECTS,
   /** A request waited for the lease, which was renewed in time. */
   LEASE_RENEWED_IN_TIME,
   /** A response is withheld because the lease expired before it was sent. */

@@ -22,6 +22,7 @@ import dev.tidemark.sim.load.DrawnConsumer;
 import dev.tidemark.sim.load.LevelReader;
 import dev.tidemark.sim.load.MisconfiguredBroker;
 import dev.tidemark.sim.load.Operator;
+import dev.tidemark.sim.load.RoutingClient;
 import dev.tidemark.sim.load.TransactionWorkload;
 import dev.tidemark.sim.load.Workload;
 import dev.tidemark.virtual.Scheduler;
@@ -69,6 +70,7 @@ public final class Simulation {
   private static final int MAX_SHARDS = 4;
   private static final long MS_PER_S = 1_000;
   private static final long NS_PER_MS = 1_000_000;
+  private static final long ROUTING_PAUSE_MS = 500;
   private static final long COMPARE_MS = 200;
   private static final int WHOLE_LOGS_EVERY = 25;
 
@@ -446,6 +448,7 @@ public final class Simulation {
     List<Bystander> bystanders = startBystanders(health);
     bystanders.forEach(
         one -> service.require("a write of " + one.name(), one::writes, one::partitions));
+    List<RoutingClient> routing = startRoutingClients(service);
     FaultMix faults = runFaults(load);
     if (operator != null) {
       operator.stop();
@@ -461,6 +464,7 @@ public final class Simulation {
       return;
     }
     bystanders.forEach(Bystander::stop);
+    routing.forEach(RoutingClient::stop);
     drawn.finish();
     if (transactional != null) {
       transactional.finish();
@@ -500,6 +504,16 @@ public final class Simulation {
           group::commits,
           () -> Stream.concat(needs.get().stream(), Stream.of(offsets)).toList());
     }
+  }
+
+  private List<RoutingClient> startRoutingClients(RequiredService service) {
+    List<RoutingClient> clients = new ArrayList<>();
+    for (RoutingClient.Work work : List.of(RoutingClient.Work.PRODUCE, RoutingClient.Work.COMMIT)) {
+      RoutingClient one = new RoutingClient(cluster, Bystander.TOPIC, work, ROUTING_PAUSE_MS);
+      service.require("a routed " + work, one::successes, one::partitions);
+      clients.add(one);
+    }
+    return clients;
   }
 
   private List<Bystander> startBystanders(ReplicaHealth health) {

@@ -13,16 +13,23 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.EndTxnResponseData;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Brokers 1 to 3 lose their controller. No request is retried, so every error counts. */
 class WithoutLeaseTest extends ShareGroupFixture {
@@ -110,6 +117,43 @@ class WithoutLeaseTest extends ShareGroupFixture {
     assertThat(write("t", 1)).isEqualTo(NOT_LEADER);
     assertThat(fetch(0)).isEqualTo(NOT_LEADER);
     assertThat(cluster.endOffset(1, "t")).isEqualTo(1);
+  }
+
+  @Test
+  void aDeposedLeaderConfirmsNoDeletionByItsOldHighWatermark() throws IOException {
+    startWith();
+    cluster.cut(1, CONTROLLER);
+    while (!cluster.leads(2, "t") && cluster.nowMs() < 60_000) {
+      fetch(0); // keeps its round recent
+    }
+    assertThat(cluster.produceAll(2, "t", "v")).isEqualTo(Errors.NONE);
+
+    assertThat(deleteAll(1)).isEqualTo(NOT_LEADER);
+    assertThat(deleteAll(2)).isEqualTo(Errors.NONE);
+  }
+
+  @Test
+  void aConfirmedLeaderDeletesRecords() throws IOException {
+    startWith();
+    produce(2);
+    loseQuorum();
+
+    assertThat(deleteAll(1)).isEqualTo(Errors.NONE);
+    assertThat(cluster.offset(1, "t", ListOffsetsRequest.EARLIEST_TIMESTAMP)).isEqualTo(2L);
+  }
+
+  private Errors deleteAll(int broker) {
+    var partition = new DeleteRecordsRequestData.DeleteRecordsPartition().setOffset(-1);
+    var topic = new DeleteRecordsRequestData.DeleteRecordsTopic().setName("t");
+    var request =
+        new DeleteRecordsRequestData()
+            .setTimeoutMs(10_000)
+            .setTopics(List.of(topic.setPartitions(List.of(partition))));
+    var response =
+        cluster
+            .cluster()
+            .call(broker, ApiKeys.DELETE_RECORDS, 2, request, DeleteRecordsResponseData.class);
+    return Errors.forCode(response.topics().find("t").partitions().find(0).errorCode());
   }
 
   @Test
@@ -204,14 +248,24 @@ class WithoutLeaseTest extends ShareGroupFixture {
     assertThat(member("a").fetch(1)).containsExactly("0-2#1");
   }
 
-  @Test
-  void noMemberExpiresForTimeInWhichItWasNotServed() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void noMemberExpiresForTimeInWhichItWasNotServed(boolean looksForCoordinator) throws IOException {
     start(3, Map.of("tidemark.leader.lease", "strict"));
     ShareClient member = member("a");
     int epoch = member.heartbeat(0).memberEpoch();
     loseQuorum();
     for (int i = 0; i < 12; i++) {
-      assertThat(member.heartbeat(epoch).errorCode()).isEqualTo(Errors.NOT_COORDINATOR.code());
+      if (looksForCoordinator && i > 0) {
+        var request = new FindCoordinatorRequestData().setCoordinatorKeys(List.of("g"));
+        var response = member.call(1, request, FindCoordinatorResponseData.class);
+        assertThat(response.coordinators().get(0).errorCode())
+            .isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE.code());
+      } else {
+        var request = member.heartbeatRequest(epoch);
+        assertThat(member.call(1, request, ShareGroupHeartbeatResponseData.class).errorCode())
+            .isEqualTo(Errors.NOT_COORDINATOR.code());
+      }
       cluster.runForMs(5_000);
     }
     cluster.broker(CONTROLLER).start();

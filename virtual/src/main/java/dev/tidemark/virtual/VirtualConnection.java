@@ -165,8 +165,7 @@ final class VirtualConnection implements Connection {
     }
     lastArrivalNs =
         network.carryFrame(
-            host(),
-            peerHost,
+            this,
             Math.max(lastArrivalNs, lagNs == 0 ? 0 : scheduler.nowNs() + lagNs),
             ignoresSteps,
             () -> {
@@ -339,7 +338,7 @@ final class VirtualConnection implements Connection {
     if (mute) {
       return;
     }
-    lastArrivalNs = network.carryNotBefore(host(), peerHost, lastArrivalNs, other::onPeerClosed);
+    lastArrivalNs = network.carryNotBefore(this, lastArrivalNs, other::onPeerClosed);
   }
 
   /** Whether this end initiated the connection. */

@@ -7,11 +7,13 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A simulated TCP network with random delays. Each direction of a connection keeps its order. A cut
@@ -35,8 +37,10 @@ public final class VirtualNetwork {
   private final Map<String, ListeningSocket> listening = new HashMap<>();
   private final Map<String, List<Runnable>> bound = new LinkedHashMap<>();
   private final Set<VirtualConnection> connections = new LinkedHashSet<>();
-  private final Map<String, List<Held>> held = new LinkedHashMap<>();
+  private final Map<String, List<Delivery>> held = new LinkedHashMap<>();
   private final Set<String> cuts = new LinkedHashSet<>();
+  private final Retransmissions retransmissions;
+  private final Map<String, Long> backoffEndsNs = new HashMap<>();
   private final Set<String> servers = new LinkedHashSet<>();
 
   private final Set<String> refusing = new LinkedHashSet<>();
@@ -54,13 +58,6 @@ public final class VirtualNetwork {
   private Predicate<SentFrame> withheld = frame -> false;
   private final HeldFrames heldFrames = new HeldFrames();
 
-  /** A delivery that a link can hold back: a frame, a handshake step or a close. */
-  private record Held(boolean isFrame, boolean ignoresSteps, Runnable arrival) {
-    Held(boolean isFrame, Runnable arrival) {
-      this(isFrame, false, arrival);
-    }
-  }
-
   private record ListeningSocket(
       List<SimShard> shards,
       String name,
@@ -69,6 +66,7 @@ public final class VirtualNetwork {
 
   public VirtualNetwork(Scheduler scheduler, long seed) {
     this.scheduler = scheduler;
+    this.retransmissions = new Retransmissions(scheduler);
     this.randomness = new SeededRandomness(seed).fork("network");
   }
 
@@ -183,7 +181,7 @@ public final class VirtualNetwork {
    * holds back.
    */
   private void carryHandshake(String from, String to, Runnable arrival) {
-    long unused = carry(from, to, 0, new Held(false, true, arrival));
+    long unused = carry(from, to, 0, null, false, true, arrival);
   }
 
   private static String address(String host, int port) {
@@ -192,7 +190,7 @@ public final class VirtualNetwork {
 
   /** Runs {@code arrival} after a random delay, or once the link is healed. */
   void carry(String from, String to, Runnable arrival) {
-    long unused = carry(from, to, 0, new Held(false, arrival));
+    long unused = carry(from, to, 0, null, false, false, arrival);
   }
 
   /**
@@ -200,16 +198,25 @@ public final class VirtualNetwork {
    *
    * @return the arrival time, unless the link holds it back
    */
-  long carryNotBefore(String from, String to, long earliestNs, Runnable arrival) {
-    return carry(from, to, earliestNs, new Held(false, arrival));
+  long carryNotBefore(VirtualConnection sender, long earliestNs, Runnable arrival) {
+    return carry(sender.host(), sender.peerHost(), earliestNs, sender, false, false, arrival);
   }
 
   /** Like {@link #carryNotBefore}, for a frame, which a stepped link holds back. */
-  long carryFrame(String from, String to, long earliestNs, boolean ignoresSteps, Runnable arrival) {
-    return carry(from, to, earliestNs, new Held(!ignoresSteps, ignoresSteps, arrival));
+  long carryFrame(
+      VirtualConnection sender, long earliestNs, boolean ignoresSteps, Runnable arrival) {
+    return carry(
+        sender.host(), sender.peerHost(), earliestNs, sender, !ignoresSteps, ignoresSteps, arrival);
   }
 
-  private long carry(String from, String to, long earliestNs, Held delivery) {
+  private long carry(
+      String from,
+      String to,
+      long earliestNs,
+      @Nullable VirtualConnection sender,
+      boolean isFrame,
+      boolean ignoresSteps,
+      Runnable arrival) {
     double uniform = (randomness.nextLong() >>> 11) / TWO_TO_THE_53;
     double meanUs =
         clientDelayUs == 0 || (hasListened(from) && hasListened(to))
@@ -224,23 +231,26 @@ public final class VirtualNetwork {
       delayNs += distances.getOrDefault(link, 0L);
     }
     long arrivesNs = Math.max(scheduler.nowNs() + delayNs, earliestNs);
+    Delivery delivery = new Delivery(sender, isFrame, ignoresSteps, arrivesNs, arrival);
     var unused =
         scheduler.after(
-            arrivesNs - scheduler.nowNs(),
-            link,
-            "arrival",
-            () -> {
-              // A delivery queues behind those already held, to keep the link's order.
-              boolean overtakes = delivery.ignoresSteps && stepped.contains(link);
-              if (cuts.contains(link)
-                  || (held.containsKey(link) && !overtakes)
-                  || (delivery.isFrame && stepped.contains(link))) {
-                held.computeIfAbsent(link, key -> new ArrayList<>()).add(delivery);
-              } else {
-                delivery.arrival.run();
-              }
-            });
+            arrivesNs - scheduler.nowNs(), link, "arrival", () -> deliverOrHold(link, delivery));
     return arrivesNs;
+  }
+
+  private void deliverOrHold(String link, Delivery delivery) {
+    if (retransmissions.queueBehindEarlier(delivery)) {
+      return;
+    }
+    // A delivery queues behind those already held, to keep the link's order.
+    boolean overtakes = delivery.ignoresSteps() && stepped.contains(link);
+    if (cuts.contains(link)
+        || (held.containsKey(link) && !overtakes)
+        || (delivery.isFrame() && stepped.contains(link))) {
+      held.computeIfAbsent(link, key -> new ArrayList<>()).add(delivery);
+    } else {
+      delivery.arrival().run();
+    }
   }
 
   /** Reuses one string per link, so that its hash code is cached. */
@@ -301,17 +311,35 @@ public final class VirtualNetwork {
     var unused = scheduler.after(0, link, "held arrivals", () -> release(link));
   }
 
+  /**
+   * Heals a cut link as a real one heals: each connection resumes with its next {@linkplain
+   * Retransmissions retransmission}.
+   *
+   * @return the milliseconds until the last one
+   */
+  public long healWithBackoff(String from, String to) {
+    String link = link(from, to);
+    cuts.remove(link);
+    long longestNs = 0;
+    for (Delivery dropped : Objects.requireNonNullElse(held.remove(link), List.<Delivery>of())) {
+      long pauseNs = retransmissions.schedule(link, dropped, one -> deliverOrHold(link, one));
+      longestNs = Math.max(longestNs, pauseNs);
+    }
+    backoffEndsNs.merge(link, scheduler.nowNs() + longestNs, Math::max);
+    return (longestNs + NS_PER_MS - 1) / NS_PER_MS;
+  }
+
   private void release(String link) {
     if (!cuts.contains(link)) {
-      List<Held> arrivals = held.remove(link);
+      List<Delivery> arrivals = held.remove(link);
       if (arrivals != null) {
         arrivals.forEach(one -> arrive(link, one));
       }
     }
   }
 
-  private void arrive(String link, Held delivery) {
-    var unused = scheduler.after(0, link, "held arrival", delivery.arrival);
+  private void arrive(String link, Delivery delivery) {
+    var unused = scheduler.after(0, link, "held arrival", delivery.arrival());
   }
 
   /** Sets a permanent latency from one host to another, which adds to that of {@link #slow}. */
@@ -398,9 +426,12 @@ public final class VirtualNetwork {
         });
   }
 
-  /** Whether the link from one host to another is cut or slowed. */
+  /** Whether the link from one host to another is cut or slowed, or has a connection in backoff. */
   public boolean isImpaired(String from, String to) {
-    return cuts.contains(link(from, to)) || slow.containsKey(link(from, to));
+    String link = link(from, to);
+    return cuts.contains(link)
+        || slow.containsKey(link)
+        || scheduler.nowNs() < backoffEndsNs.getOrDefault(link, 0L);
   }
 
   /** How often the open connections between two hosts were reset, muted or delayed. */
@@ -435,17 +466,17 @@ public final class VirtualNetwork {
 
   /** The number of frames that a link holds back. */
   public long heldFrames(String from, String to) {
-    return held.getOrDefault(link(from, to), List.of()).stream().filter(Held::isFrame).count();
+    return held.getOrDefault(link(from, to), List.of()).stream().filter(Delivery::isFrame).count();
   }
 
   /** Delivers the oldest frame that a stepped link holds back, if there is one. */
   public void passFrame(String from, String to) {
     String link = link(from, to);
-    List<Held> arrivals = held.getOrDefault(link, new ArrayList<>());
+    List<Delivery> arrivals = held.getOrDefault(link, new ArrayList<>());
     boolean passed = false;
-    while (!arrivals.isEmpty() && !(passed && arrivals.get(0).isFrame)) {
-      Held next = arrivals.remove(0);
-      passed |= next.isFrame;
+    while (!arrivals.isEmpty() && !(passed && arrivals.get(0).isFrame())) {
+      Delivery next = arrivals.remove(0);
+      passed |= next.isFrame();
       arrive(link, next);
     }
     if (arrivals.isEmpty()) {

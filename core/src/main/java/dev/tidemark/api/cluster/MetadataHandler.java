@@ -7,6 +7,7 @@ import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 import dev.tidemark.acl.Permissions;
 import dev.tidemark.api.AuthorizedOperations;
 import dev.tidemark.api.ClusterNodes;
+import dev.tidemark.api.LeaderRouting;
 import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
@@ -36,6 +37,7 @@ public final class MetadataHandler implements RequestHandler {
   private static final short FIRST_VERSION_THAT_MAY_FORBID_CREATION = 4;
 
   private final ClusterNodes nodes;
+  private final LeaderRouting routing;
   private final AutoTopicCreation creation;
   private final boolean autoCreateEnabled;
   private final Function<Request, @Nullable Permissions> permissions;
@@ -43,11 +45,13 @@ public final class MetadataHandler implements RequestHandler {
   /** {@code permissions} returns null without an authorizer. */
   public MetadataHandler(
       ClusterNodes nodes,
+      LeaderRouting routing,
       AutoTopicCreation creation,
       boolean autoCreateEnabled,
       Function<Request, @Nullable Permissions> permissions) {
     this.permissions = permissions;
     this.nodes = nodes;
+    this.routing = routing;
     this.creation = creation;
     this.autoCreateEnabled = autoCreateEnabled;
   }
@@ -56,7 +60,7 @@ public final class MetadataHandler implements RequestHandler {
   public void handle(Request request) {
     MetadataRequest body = (MetadataRequest) request.body();
     MetadataRequestData data = request.data(MetadataRequestData.class);
-    MetadataResponseBuilder builder = new MetadataResponseBuilder(nodes, request);
+    MetadataResponseBuilder builder = new MetadataResponseBuilder(nodes, routing, request);
     if (body.isAllTopics()) {
       respondWithAllTopics(request, builder);
       return;
@@ -69,7 +73,7 @@ public final class MetadataHandler implements RequestHandler {
       missing.removeIf(denied::contains);
       long remaining = Math.max(0, AutoTopicCreation.MAX_TOPICS - request.spend(missing.size()));
       missing.subList((int) Math.min(remaining, missing.size()), missing.size()).clear();
-      creation.create(
+      creation.createWithinLimit(
           missing,
           () -> request.runContinuation(() -> request.respond(builder.of(data.topics(), denied))));
     } else {

@@ -2,8 +2,10 @@ package dev.tidemark.api.cluster;
 
 import dev.tidemark.api.AuthorizedOperations;
 import dev.tidemark.api.ClusterNodes;
+import dev.tidemark.api.LeaderRouting;
 import dev.tidemark.network.Request;
 import dev.tidemark.protocol.LegacyErrors;
+import dev.tidemark.protocol.field.PrivateField;
 import dev.tidemark.protocol.request.KeyedCollections;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,14 +32,20 @@ final class MetadataResponseBuilder {
   private static final short LAST_VERSION_WITH_CLUSTER_OPERATIONS = 10;
 
   private final ClusterNodes nodes;
+  private final LeaderRouting routing;
+  private final Request request;
+  private final boolean wantsRecordedLeaders;
   private final ListenerName listener;
   private final short version;
   private final boolean topicOperations;
   private final boolean clusterOperations;
 
-  MetadataResponseBuilder(ClusterNodes nodes, Request request) {
+  MetadataResponseBuilder(ClusterNodes nodes, LeaderRouting routing, Request request) {
     MetadataRequestData data = request.data(MetadataRequestData.class);
     this.nodes = nodes;
+    this.routing = routing;
+    this.request = request;
+    this.wantsRecordedLeaders = PrivateField.RECORDED_LEADERS.isIn(data);
     this.listener = request.client().listenerName();
     this.version = request.version();
     this.topicOperations = data.includeTopicAuthorizedOperations();
@@ -130,7 +138,8 @@ final class MetadataResponseBuilder {
       Errors error =
           isUnfenced ? LegacyErrors.listenerNotFound(version) : Errors.LEADER_NOT_AVAILABLE;
       result.setErrorCode(error.code()).setLeaderId(-1);
-    } else if (!nodes.isServed(topic, id, partition, listener)) {
+    } else if (!nodes.isServed(topic, id, partition, listener)
+        || (!wantsRecordedLeaders && routing.withholdsLeader(request, topic, id, partition))) {
       result.setErrorCode(Errors.LEADER_NOT_AVAILABLE.code()).setLeaderId(-1);
     }
     return result;

@@ -1,6 +1,8 @@
 package dev.tidemark.api.group;
 
 import dev.tidemark.api.ClusterNodes;
+import dev.tidemark.api.CoordinatorProofs;
+import dev.tidemark.api.LeaderRouting;
 import dev.tidemark.group.GroupCoordination;
 import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.network.Request;
@@ -8,6 +10,7 @@ import dev.tidemark.network.RequestHandler;
 import dev.tidemark.topic.AutoTopicCreation;
 import java.util.List;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
@@ -31,12 +34,20 @@ public final class FindCoordinatorHandler implements RequestHandler {
   private static final short FIRST_SHARE_VERSION = 6;
 
   private final ClusterNodes nodes;
+  private final LeaderRouting routing;
+  private final CoordinatorProofs proofs;
   private final AutoTopicCreation creation;
   private final GroupCoordination groups;
 
   public FindCoordinatorHandler(
-      ClusterNodes nodes, AutoTopicCreation creation, GroupCoordination groups) {
+      ClusterNodes nodes,
+      LeaderRouting routing,
+      CoordinatorProofs proofs,
+      AutoTopicCreation creation,
+      GroupCoordination groups) {
     this.nodes = nodes;
+    this.routing = routing;
+    this.proofs = proofs;
     this.creation = creation;
     this.groups = groups;
   }
@@ -52,7 +63,8 @@ public final class FindCoordinatorHandler implements RequestHandler {
         data.keyType() != CoordinatorType.SHARE.id()
             || data.coordinatorKeys().stream().anyMatch(key -> shareKey(key) != null);
     if (topic != null && isNeeded && mayCreate(topic)) {
-      creation.create(List.of(topic), () -> request.runContinuation(() -> respond(request, data)));
+      creation.createWithinLimit(
+          List.of(topic), () -> request.runContinuation(() -> respond(request, data)));
     } else {
       respond(request, data);
     }
@@ -80,6 +92,9 @@ public final class FindCoordinatorHandler implements RequestHandler {
     if (!mayCreate(topic)) {
       return "Transactions need every registered broker to be newer than 0.1.0 (commit 57ce7a5). Upgrade or unregister the others.";
     }
+    if (creation.isPending(topic) && creation.failureOf(topic) == null) {
+      return topic + " is being created; try again.";
+    }
     String prefix =
         topic.equals(Topic.GROUP_METADATA_TOPIC_NAME)
             ? "offsets.topic"
@@ -99,16 +114,15 @@ public final class FindCoordinatorHandler implements RequestHandler {
   }
 
   private void findAll(Request request, FindCoordinatorRequestData data) {
-    ListenerName listener = request.client().listenerName();
     FindCoordinatorResponseData response = new FindCoordinatorResponseData();
     if (request.version() >= FIRST_BATCHED_VERSION) {
       for (String key : data.coordinatorKeys()) {
-        Coordinator found = find(data.keyType(), key, listener);
+        Coordinator found = find(data.keyType(), key, request);
         boolean isFound = found.errorCode() == Errors.NONE.code();
         response.coordinators().add(isFound ? found.setErrorMessage(null) : found);
       }
     } else {
-      Coordinator found = find(data.keyType(), data.key(), listener);
+      Coordinator found = find(data.keyType(), data.key(), request);
       response
           .setErrorCode(found.errorCode())
           .setErrorMessage(found.errorMessage())
@@ -119,7 +133,8 @@ public final class FindCoordinatorHandler implements RequestHandler {
     request.respond(response);
   }
 
-  private Coordinator find(byte keyType, String key, ListenerName listener) {
+  private Coordinator find(byte keyType, String key, Request request) {
+    ListenerName listener = request.client().listenerName();
     String name = topicOf(keyType);
     if (name == null) {
       return errorResult(
@@ -136,11 +151,18 @@ public final class FindCoordinatorHandler implements RequestHandler {
     int id = Utils.abs(placed.hashCode()) % topic.partitions().size();
     PartitionRegistration partition = topic.partitions().get(id);
     Node node = partition == null ? null : nodes.alive(partition.leader, listener);
-    if (node == null) {
+    if (partition == null || node == null) {
       return errorResult(
           key,
           Errors.COORDINATOR_NOT_AVAILABLE,
           "%s-%d has no leader on listener %s.".formatted(name, id, listener.value()));
+    }
+    if (routing.withholdsLeader(request, name, id, partition)) {
+      proofs.onWithheld(new TopicPartition(name, id));
+      return errorResult(
+          key,
+          Errors.COORDINATOR_NOT_AVAILABLE,
+          "Broker %d cannot prove that it still leads %s-%d.".formatted(node.id(), name, id));
     }
     return new Coordinator()
         .setKey(key)

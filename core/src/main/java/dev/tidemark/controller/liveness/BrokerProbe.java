@@ -12,6 +12,14 @@ public interface BrokerProbe {
    */
   void probe(BrokerRegistration broker, Consumer<Outcome> whenDone);
 
+  /**
+   * Like {@link #probe}, but from another machine, for a broker that has refused this one. The
+   * outcome is {@code REFUSED} if there is no other machine to ask.
+   */
+  default void confirm(BrokerRegistration broker, Consumer<Outcome> whenDone) {
+    whenDone.accept(Outcome.REFUSED);
+  }
+
   /** The result of the connection attempt. */
   enum Outcome {
     /** The host refused the connection: nothing listens on the port. */

@@ -10,8 +10,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Detects dead brokers before their session expires. A closed connection proves nothing. A listener
- * that refuses two connections, {@link #BACKOFF_MS} apart, is proof, because a broker closes its
- * listener only after giving up its lease. In all other cases the session timeout applies.
+ * that refuses two connections, {@link #BACKOFF_MS} apart, and then one of another voter, is proof,
+ * because a broker closes its listener only after giving up its lease. In all other cases the
+ * session timeout applies.
  */
 public final class FencingProbes {
   /**
@@ -73,6 +74,12 @@ public final class FencingProbes {
   }
 
   private void onSecond(Run run, BrokerProbe.Outcome outcome) {
+    if (isRefused(run, outcome)) {
+      probe.confirm(run.broker(), confirmed -> onConfirmation(run, confirmed));
+    }
+  }
+
+  private void onConfirmation(Run run, BrokerProbe.Outcome outcome) {
     BrokerRegistration broker = run.broker();
     if (isRefused(run, outcome)) {
       running.remove(broker.id());

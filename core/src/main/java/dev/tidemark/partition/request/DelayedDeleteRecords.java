@@ -21,6 +21,7 @@ final class DelayedDeleteRecords {
   private final Timers timers;
   private final Runnable onComplete;
   private Timers.@Nullable Timer timer;
+  private boolean isCanceled;
 
   /** {@code onComplete} is called once, possibly within {@link #await}. */
   DelayedDeleteRecords(Timers timers, Runnable onComplete) {
@@ -53,11 +54,16 @@ final class DelayedDeleteRecords {
 
   /** Ends the wait without responding. */
   void cancel() {
+    isCanceled = true;
     waiting.forEach(part -> part.partition.removeObserver(part));
     waiting.clear();
     if (timer != null) {
       timer.cancel();
     }
+  }
+
+  boolean isCanceled() {
+    return isCanceled;
   }
 
   private void complete() {

@@ -5,7 +5,10 @@ import dev.tidemark.log.common.LogOffsetOutOfRangeException;
 import dev.tidemark.partition.Partitions;
 import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.shard.Join;
 import java.io.IOException;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
@@ -35,29 +38,71 @@ final class RecordDeletion {
     this.timers = timers;
   }
 
+  /**
+   * Without the lease, each leader first needs a new replica round. A deletion that changes nothing
+   * waits for no follower, so a deposed leader would confirm it by its old high watermark.
+   */
   DelayedDeleteRecords start(
       DeleteRecordsRequestData data, Consumer<DeleteRecordsResponseData> done) {
     DeleteRecordsResponseData response = new DeleteRecordsResponseData();
     DelayedDeleteRecords waiting = new DelayedDeleteRecords(timers, () -> done.accept(response));
+    Set<PartitionLeader> unproven = new HashSet<>();
+    Join proofs =
+        Join.of(
+            1,
+            () -> {
+              if (!waiting.isCanceled()) {
+                deleteAll(data, unproven, response, waiting);
+              }
+            });
+    for (DeleteRecordsTopic topic : data.topics()) {
+      for (DeleteRecordsPartition requested : topic.partitions()) {
+        PartitionLeader leader = partitions.find(topic.name(), requested.partitionIndex());
+        if (leader != null) {
+          proofs.expectAnother();
+          partitions
+              .proofs()
+              .prove(
+                  leader,
+                  isProven -> {
+                    if (!isProven) {
+                      unproven.add(leader);
+                    }
+                    proofs.arrive();
+                  });
+        }
+      }
+    }
+    proofs.arrive();
+    return waiting;
+  }
+
+  private void deleteAll(
+      DeleteRecordsRequestData data,
+      Set<PartitionLeader> unproven,
+      DeleteRecordsResponseData response,
+      DelayedDeleteRecords waiting) {
     for (DeleteRecordsTopic topic : data.topics()) {
       DeleteRecordsTopicResult result = new DeleteRecordsTopicResult().setName(topic.name());
       for (DeleteRecordsPartition requested : topic.partitions()) {
-        result.partitions().add(delete(topic.name(), requested, waiting));
+        result.partitions().add(delete(topic.name(), requested, unproven, waiting));
       }
       response.topics().add(result);
     }
     waiting.await(data.timeoutMs());
-    return waiting;
   }
 
   private DeleteRecordsPartitionResult delete(
-      String topic, DeleteRecordsPartition requested, DelayedDeleteRecords waiting) {
+      String topic,
+      DeleteRecordsPartition requested,
+      Set<PartitionLeader> unproven,
+      DelayedDeleteRecords waiting) {
     DeleteRecordsPartitionResult result =
         new DeleteRecordsPartitionResult()
             .setPartitionIndex(requested.partitionIndex())
             .setLowWatermark(-1);
     PartitionLeader partition = partitions.serving(topic, requested.partitionIndex());
-    if (partition == null || partition.isStopped()) {
+    if (partition == null || partition.isStopped() || unproven.contains(partition)) {
       return result.setErrorCode(partitions.missing(topic, requested.partitionIndex()).code());
     }
     if (Topic.isInternal(topic)) {

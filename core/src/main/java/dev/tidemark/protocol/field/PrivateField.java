@@ -199,6 +199,12 @@ public enum PrivateField {
       "EnvelopeRequest",
       "int64 1",
       "The envelope carries the broker's own request. The broker cannot name its principal, since it does not know how the controller maps its identity."),
+  WITNESS(
+      10_160,
+      Release.FIFTH,
+      "AllocateProducerIdsRequest AllocateProducerIdsResponse",
+      "request: int64 broker epoch; response: int64 0 or 1",
+      "Whether that broker refuses the responding voter's connections too. Nothing is allocated."),
   SOLE_VOTER(
       10_042,
       Release.SECOND,
@@ -327,6 +333,12 @@ public enum PrivateField {
       "MetadataRequest MetadataResponse ListTransactionsRequest ListTransactionsResponse",
       "request: int64 0; response: int64 0 or 1",
       "Whether ACLs hide entries from the caller."),
+  RECORDED_LEADERS(
+      10_160,
+      Release.FIFTH,
+      "MetadataRequest",
+      "empty",
+      "The response names the leaders of the metadata, even where the broker refuses its own partitions."),
   SOFTWARE_VERSION(
       10_200,
       Release.THIRD,

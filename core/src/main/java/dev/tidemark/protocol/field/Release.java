@@ -5,7 +5,8 @@ enum Release {
   FIRST("0.1.0 (first)"),
   SECOND("0.1.0 (second)"),
   THIRD("0.2.0"),
-  FOURTH("0.3.0");
+  FOURTH("0.3.0"),
+  FIFTH("0.4.0");
 
   final String label;
 

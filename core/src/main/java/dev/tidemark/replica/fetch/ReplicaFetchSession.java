@@ -265,7 +265,7 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
   }
 
   private void forgetAll() {
-    partitions.values().forEach(SessionPartition::detach);
+    partitions.values().forEach(SessionPartition::onSessionEnded);
     partitions.clear();
     changed.clear();
     inFlight.clear();

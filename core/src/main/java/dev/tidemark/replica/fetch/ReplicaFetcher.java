@@ -1,5 +1,6 @@
 package dev.tidemark.replica.fetch;
 
+import dev.tidemark.env.Probe;
 import dev.tidemark.log.epoch.EpochEnd;
 import dev.tidemark.protocol.FetchedPartitionData;
 import dev.tidemark.protocol.field.PrivateField;
@@ -45,6 +46,9 @@ public final class ReplicaFetcher {
 
   /** How often the other followers fetch while a short step takes long. */
   private static final long POLL_MS = 20;
+
+  /** A response that is this much later than the max wait is overdue. */
+  private static final long OVERDUE_MS = 500;
 
   private static final long LOG_START_POLL_MS = 2_000;
 
@@ -258,6 +262,21 @@ public final class ReplicaFetcher {
     RequestsInFlight.Sent sent = inFlight.add(this::onTimeout);
     connection.fetch(request, (error, response) -> onReply(sent, error, response));
     if (inFlight.mayOverlap()) {
+      maybeSend();
+    }
+  }
+
+  /**
+   * Replaces the connection if a response is overdue. Call when the leader should be reachable
+   * again: after a network cut, TCP may take as long as the cut to resume the old connection.
+   */
+  public void reconnectIfStalled() {
+    if (!stopped && inFlight.hasWaitedFor(config.maxWaitMs() + OVERDUE_MS)) {
+      Probe.STALLED_FETCHER_RECONNECTS.reached();
+      LOG.info("Reconnecting to broker {}, whose Fetch response is overdue", leaderId);
+      connection.drop();
+      abandonRequests();
+      session.restart();
       maybeSend();
     }
   }

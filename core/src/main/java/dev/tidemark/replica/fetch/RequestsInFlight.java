@@ -38,6 +38,12 @@ final class RequestsInFlight {
     return requests.contains(request);
   }
 
+  /** Whether a request has awaited its response for longer than {@code ms}. */
+  boolean hasWaitedFor(long ms) {
+    return !requests.isEmpty()
+        && context.clock().monotonicNs() - requests.getFirst().sentNs > ms * 1_000_000;
+  }
+
   /** Whether a request that is sent now may overlap an earlier or a later one. */
   boolean mayOverlap() {
     return window.size() > 1;

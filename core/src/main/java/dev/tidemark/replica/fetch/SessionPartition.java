@@ -14,6 +14,7 @@ import dev.tidemark.replica.ReplicaFetchResponse;
 import dev.tidemark.replica.isr.FollowerFetch;
 import dev.tidemark.replica.isr.ReplicaRounds;
 import java.io.IOException;
+import java.util.function.LongUnaryOperator;
 import org.apache.kafka.common.message.FetchResponseData.EpochEndOffset;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
@@ -159,10 +160,18 @@ final class SessionPartition implements LeaderObserver {
 
   /** Stops observing the leader. */
   void detach() {
+    detach(LongUnaryOperator.identity());
+  }
+
+  void onSessionEnded() {
+    detach(ReplicaRounds::afterSessionEnd);
+  }
+
+  private void detach(LongUnaryOperator keptRound) {
     ahead = null;
     if (leader != null) {
-      leader.onRoundConfirmed(
-          request.replicaId(), confirmedRound(request.replicaId(), leader.leaderEpoch()));
+      long round = confirmedRound(request.replicaId(), leader.leaderEpoch());
+      leader.onRoundConfirmed(request.replicaId(), keptRound.applyAsLong(round));
       leader.removeObserver(this);
       leader = null;
     }

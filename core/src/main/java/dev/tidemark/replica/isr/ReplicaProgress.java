@@ -1,6 +1,8 @@
 package dev.tidemark.replica.isr;
 
+import dev.tidemark.env.Timers;
 import dev.tidemark.replica.stats.FollowerMeter;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A leader's view of one follower, for one leader epoch. No state carries over to another epoch,
@@ -25,6 +27,8 @@ public final class ReplicaProgress {
   private boolean electable;
   private boolean awaitsFencing;
   private boolean mayHaveTruncated;
+  private long neededContactMs = NEVER;
+  private @Nullable JoinHold hold;
   private FollowerProof proof;
 
   /**
@@ -121,7 +125,33 @@ public final class ReplicaProgress {
     if (inMaximalIsr && !value) {
       proof.onLeftIsr();
     }
+    if (value && hold != null) {
+      hold.cancel();
+      hold = null;
+    }
     inMaximalIsr = value;
+  }
+
+  /** Whether the high watermark waits for this follower, although it is outside the ISR. */
+  public boolean isHeldFor() {
+    return hold != null && hold.isActive();
+  }
+
+  /** See {@link JoinHold}. */
+  public void renewHold(long nowMs, Timers timers, Runnable onEnded) {
+    if (lastCaughtUpMs != NEVER) {
+      hold = hold == null ? new JoinHold() : hold;
+      hold.renew(lastCaughtUpMs, nowMs, timers, onEnded);
+    }
+  }
+
+  /** Doubts that the follower is reachable until its broker has fetched at or after this time. */
+  public void requireContactSince(long timeMs) {
+    neededContactMs = timeMs;
+  }
+
+  public boolean isReachable(long lastContactMs) {
+    return lastContactMs >= neededContactMs;
   }
 
   /**

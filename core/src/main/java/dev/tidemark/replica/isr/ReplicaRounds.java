@@ -18,6 +18,8 @@ public final class ReplicaRounds {
   /** Below every round. */
   public static final long NONE = Long.MIN_VALUE;
 
+  private static final long SESSION_END_AGE_NS = 1_500_000_000;
+
   private final Clock clock;
   private final Timers timers;
   private final Set<Runnable> sessions = new LinkedHashSet<>();
@@ -40,6 +42,15 @@ public final class ReplicaRounds {
   /** The lowest number of a round that has started within the last {@code ms}. */
   public long startedWithin(long ms) {
     return clock.monotonicNs() - ms * 1_000_000;
+  }
+
+  /**
+   * The round that still counts for a follower whose session has ended. It is older by half of what
+   * counts as recent, which is time enough to reconnect. A follower that does not has probably left
+   * for a successor.
+   */
+  public static long afterSessionEnd(long round) {
+    return round == NONE ? NONE : round - SESSION_END_AGE_NS;
   }
 
   /** Makes all sessions start a round, whose number is above the returned one. */

@@ -2,6 +2,7 @@ package dev.tidemark.server.survey;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.tidemark.protocol.field.PrivateField;
 import dev.tidemark.server.call.Caller;
 import dev.tidemark.server.contract.PartitionFacts;
 import java.io.IOException;
@@ -152,6 +153,12 @@ public final class ClusterCalls {
   /** Sends a request to one broker, in the highest version that it supports. */
   public ApiMessage call(Node broker, ApiMessage request, int timeoutMs) throws IOException {
     short version = versions(broker).latestUsableVersion(ApiKeys.forId(request.apiKey()));
+    // The tools report a leader that cannot prove itself, and so must learn who it is.
+    if (request instanceof MetadataRequestData
+        && isTidemark(broker)
+        && !PrivateField.RECORDED_LEADERS.isIn(request)) {
+      PrivateField.RECORDED_LEADERS.putFlag(request);
+    }
     return caller.call(broker.host(), broker.port(), request, version, timeoutMs);
   }
 
@@ -168,7 +175,11 @@ public final class ClusterCalls {
   }
 
   public boolean isTidemark() throws IOException {
-    return versions(preferred).supportedFeatures().containsKey("tidemark.version");
+    return isTidemark(preferred);
+  }
+
+  private boolean isTidemark(Node broker) throws IOException {
+    return versions(broker).supportedFeatures().containsKey("tidemark.version");
   }
 
   /** Returns the registered brokers by id; Kafka before 4.0 omits the fenced ones. */

@@ -1,8 +1,5 @@
 package dev.tidemark.sim.check;
 
-import static java.util.Objects.requireNonNull;
-
-import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
@@ -23,7 +20,6 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
-import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
@@ -135,21 +131,6 @@ public final class ReplicaHealth {
     }
     Set<Integer> members = new TreeSet<>(leader.inSyncReplicas());
     members.addAll(leader.proposedInSyncReplicas());
-    // As in Kafka, the high watermark also waits for an unfenced replica that is about to rejoin.
-    ClusterNode node = cluster.node(state.leader);
-    long sinceMs =
-        node.machine().clock().monotonicMs()
-            - node.config(SupportedConfigs.REPLICA_LAG_TIME_MAX_MS);
-    var brokers = requireNonNull(node.insight()).applied().cluster().brokers();
-    for (int id : state.replicas) {
-      BrokerRegistration broker = brokers.get(id);
-      if (leader.followerEndOffset(id) >= 0
-          && leader.lastFetchMs(id) >= sinceMs
-          && broker != null
-          && !broker.fenced()) {
-        members.add(id);
-      }
-    }
     return conditionOf(partition, state, members, peers);
   }
 

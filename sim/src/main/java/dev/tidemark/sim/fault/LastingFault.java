@@ -48,7 +48,7 @@ public record LastingFault(
           case 1 -> unreadableReplicas(context, victim);
           case 2 -> stalledMetadata(victim);
           case 3 -> cutOffTwo(context, brokers);
-          default -> cutLinks(context, brokers);
+          default -> firewallOrCut(context, brokers);
         };
     addDetail.accept(fault.description);
     if (context.randomness.chance(60)) {
@@ -189,6 +189,22 @@ public record LastingFault(
 
   private static void restart(FaultContext context, ClusterNode node) {
     context.after(context.randomness.nextInt(MAX_RESTART_MS), "start again", node::start);
+  }
+
+  /** A firewall needs another voter, since a controller without one takes it for a crash. */
+  private static LastingFault firewallOrCut(FaultContext context, List<ClusterNode> brokers) {
+    ClusterNode victim = brokers.get(0);
+    List<ClusterNode> voters =
+        context.cluster.all().stream().filter(one -> one.isVoter() && one != victim).toList();
+    ClusterNode active = voters.stream().filter(ClusterNode::leadsQuorum).findAny().orElse(null);
+    if (active == null || voters.size() < 2 || !context.cluster.randomness("firewall").chance(40)) {
+      return cutLinks(context, brokers);
+    }
+    context.cluster.network.refuse(active.host(), victim.host());
+    return new LastingFault(
+        victim.host() + " refuses the connections of " + active.host(),
+        List.of(victim.id(), active.id()),
+        context.cluster.network::heal);
   }
 
   private static LastingFault cutLinks(FaultContext context, List<ClusterNode> brokers) {

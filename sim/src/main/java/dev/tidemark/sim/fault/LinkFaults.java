@@ -2,6 +2,7 @@ package dev.tidemark.sim.fault;
 
 import dev.tidemark.protocol.request.ReceivedRequest;
 import dev.tidemark.sim.ClusterNode;
+import dev.tidemark.sim.SimulatedCluster;
 import dev.tidemark.virtual.SentFrame;
 import dev.tidemark.virtual.VirtualNetwork;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ final class LinkFaults {
   private static final int MAX_SLOW_MS = 1_000;
   private static final int MAX_LATE_MS = 5_000;
   private static final int MAX_SENDING_MS = 300;
+  private static final int PERCENT_BACKOFF = 50;
   private static final int PERCENT_OLD_FETCHES = 10;
   private static final int MAX_OLD_FETCHES = 20;
 
@@ -28,6 +30,11 @@ final class LinkFaults {
     this.context = context;
     this.network = context.cluster.network;
     this.onDone = onDone;
+  }
+
+  /** Whether the run's cuts heal with TCP's backoff. In other runs, held frames arrive at once. */
+  static boolean healsWithBackoff(SimulatedCluster cluster) {
+    return cluster.randomness("tcp backoff").chance(PERCENT_BACKOFF);
   }
 
   /** One direction between two hosts. */
@@ -82,8 +89,16 @@ final class LinkFaults {
         durationMs,
         "heal",
         () -> {
-          links.forEach(link -> network.healOneWay(link.from, link.to));
-          onDone.run();
+          if (healsWithBackoff(context.cluster)) {
+            long backoffMs = 0;
+            for (Link link : links) {
+              backoffMs = Math.max(backoffMs, network.healWithBackoff(link.from, link.to));
+            }
+            context.after(Math.toIntExact(backoffMs), "connections have resumed", onDone);
+          } else {
+            links.forEach(link -> network.healOneWay(link.from, link.to));
+            onDone.run();
+          }
         });
   }
 

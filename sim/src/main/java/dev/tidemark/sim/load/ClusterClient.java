@@ -354,6 +354,11 @@ final class ClusterClient {
     return network.departure().underLease();
   }
 
+  /** Sets the action to run whenever the connection to a node is lost. */
+  void whenDisconnected(int nodeId, Runnable action) {
+    connections.computeIfAbsent(nodeId, this::connect).whenLost(action);
+  }
+
   /** Closes the connection to a node. No request may be in flight on it. */
   void disconnect(int nodeId) {
     PeerConnection connection = connections.remove(nodeId);

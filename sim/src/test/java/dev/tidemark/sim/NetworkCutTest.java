@@ -1,0 +1,261 @@
+package dev.tidemark.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.tidemark.protocol.AdminErrors;
+import dev.tidemark.protocol.AdminRequests;
+import dev.tidemark.sim.load.RoutingClient;
+import dev.tidemark.sim.load.RoutingClient.Work;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.metadata.PartitionRegistration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What an application sees of network faults, with the default timeouts and in virtual time. */
+class NetworkCutTest {
+  private static final String TOPIC = "orders";
+
+  private WatchedCluster watched;
+  private SimulatedCluster cluster;
+
+  private void start(int seed, boolean votersApart) throws IOException {
+    watched = new WatchedCluster(seed, votersApart);
+    cluster = watched.cluster;
+  }
+
+  private ClusterNode brokerBesideController() {
+    return cluster.brokers().stream().filter(one -> one != watched.active()).findFirst().get();
+  }
+
+  private void create(String topic, ClusterNode leader) {
+    int id = leader.id();
+    var request =
+        AdminRequests.createTopic(
+            topic, List.of(List.of(id, id % 3 + 1, (id + 1) % 3 + 1)), Map.of());
+    assertThat(
+            AdminErrors.first(
+                cluster.call(id, ApiKeys.CREATE_TOPICS, 7, request, ApiMessage.class)))
+        .isEqualTo(Errors.NONE);
+  }
+
+  private PartitionRegistration state(String topic) {
+    return watched.image().topics().getTopic(topic).partitions().get(0);
+  }
+
+  private List<RoutingClient> clients(ClusterNode leader, Work... works) {
+    create(TOPIC, leader);
+    create(Topic.GROUP_METADATA_TOPIC_NAME, leader);
+    List<RoutingClient> clients =
+        Arrays.stream(works).map(work -> new RoutingClient(cluster, TOPIC, work, 20)).toList();
+    watched.msUntil(() -> clients.stream().allMatch(one -> one.successes() > 2));
+    return clients;
+  }
+
+  /** For each client, the longest time without a success. */
+  private long[] pausesMs(List<RoutingClient> clients, long forMs) {
+    int[] seen = clients.stream().mapToInt(RoutingClient::successes).toArray();
+    long[] lastMs = new long[seen.length];
+    long[] longestMs = new long[seen.length];
+    for (long ms = 10; ms <= forMs; ms += 10) {
+      watched.runForMs(10);
+      for (int i = 0; i < seen.length; i++) {
+        longestMs[i] = Math.max(longestMs[i], ms - lastMs[i]);
+        lastMs[i] = clients.get(i).successes() > seen[i] ? ms : lastMs[i];
+        seen[i] = clients.get(i).successes();
+      }
+    }
+    return longestMs;
+  }
+
+  private void forEachPeer(ClusterNode node, BiConsumer<String, String> action) {
+    cluster.all().stream()
+        .filter(peer -> peer != node)
+        .forEach(peer -> action.accept(node.host(), peer.host()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1,full,false",
+    "2,inbound,false",
+    "3,outbound,false",
+    "4,controller,false",
+    "5,full,true",
+    "6,controller,true"
+  })
+  void clientsLeaveALeaderThatIsCutOff(int seed, String cut, boolean votersApart)
+      throws IOException {
+    start(seed, votersApart);
+    ClusterNode leader = brokerBesideController();
+    List<RoutingClient> clients = clients(leader, Work.values());
+
+    switch (cut) {
+      case "full" -> forEachPeer(leader, cluster.network::cut);
+      case "outbound" -> forEachPeer(leader, cluster.network::cutOneWay);
+      case "inbound" -> forEachPeer(leader, (own, peer) -> cluster.network.cutOneWay(peer, own));
+      default -> cluster.network.cut(leader.host(), watched.active().host());
+    }
+
+    long[] pausesMs = pausesMs(clients, 8_000);
+    assertThat(pausesMs[Work.PRODUCE.ordinal()]).isLessThan(4_000);
+    assertThat(pausesMs[Work.FETCH.ordinal()]).isLessThan(4_000);
+    // A commit that was appended waits for offsets.commit.timeout.ms.
+    assertThat(pausesMs[Work.COMMIT.ordinal()]).isLessThan(5_500);
+    assertThat(state(TOPIC).leader).isNotEqualTo(leader.id());
+  }
+
+  @Test
+  void clientsLeaveALeaderThatWasTheActiveController() throws IOException {
+    start(1, false);
+    ClusterNode leader = watched.active();
+    List<RoutingClient> clients = clients(leader, Work.values());
+
+    forEachPeer(leader, cluster.network::cut);
+
+    assertThat(Arrays.stream(pausesMs(clients, 9_000))).allMatch(ms -> ms < 7_000);
+  }
+
+  @Test
+  void aBrokerThatStillServesAPartitionKeepsItsConnections() throws IOException {
+    watched = WatchedCluster.withOneVoter(1);
+    cluster = watched.cluster;
+    assertThat(cluster.create(1, "single", 3, 1)).isEqualTo(Errors.NONE);
+    cluster.node(4).kill();
+    watched.runForMs(7_000);
+
+    for (int i = 0; i < 3; i++) { // each call would fail on a connection that is closing
+      MetadataResponseData response = cluster.metadata(1, "single", "t");
+      assertThat(leadersOf(response, "single")).containsExactlyInAnyOrder(-1, 2, 3);
+      assertThat(leadersOf(response, "t")).containsExactlyInAnyOrder(1, 2, 3);
+    }
+
+    cluster.node(4).start();
+    watched.msUntil(() -> cluster.node(1).insight().mayServe());
+    assertThat(leadersOf(cluster.metadata(1, "single"), "single")).contains(1);
+  }
+
+  private static List<Integer> leadersOf(MetadataResponseData response, String topic) {
+    return response.topics().find(topic).partitions().stream().map(one -> one.leaderId()).toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aFollowerThatReturnsFromACutDelaysNoCommit(boolean hasWritesDuringCut) throws IOException {
+    start(1, false);
+    ClusterNode follower = brokerBesideController();
+    List<RoutingClient> clients = new ArrayList<>();
+    create(TOPIC, watched.active());
+    if (hasWritesDuringCut) {
+      clients.add(new RoutingClient(cluster, TOPIC, Work.PRODUCE, 20));
+    }
+    watched.runForMs(500);
+    forEachPeer(follower, cluster.network::cut);
+    watched.runForMs(15_000);
+
+    forEachPeer(
+        follower,
+        (own, peer) -> {
+          cluster.network.healWithBackoff(own, peer);
+          cluster.network.healWithBackoff(peer, own);
+        });
+    if (!hasWritesDuringCut) {
+      watched.msUntil(() -> !watched.image().cluster().broker(follower.id()).fenced());
+      clients.add(new RoutingClient(cluster, TOPIC, Work.PRODUCE, 20));
+    }
+
+    assertThat(pausesMs(clients, 4_000)[0]).isLessThan(200);
+    assertThat(state(TOPIC).isr).hasSize(3);
+  }
+
+  @Test
+  void aFollowerThatIsSlowerThanTheOthersRejoinsUnderSteadyWrites() throws IOException {
+    start(1, false);
+    ClusterNode follower = brokerBesideController();
+    ClusterNode leader = watched.active();
+    create(TOPIC, leader);
+    new RoutingClient(cluster, TOPIC, Work.PRODUCE, 5);
+    follower.kill();
+    watched.msUntil(() -> state(TOPIC).isr.length == 2);
+
+    cluster.network.distance(follower.host(), leader.host(), 150);
+    cluster.network.distance(leader.host(), follower.host(), 150);
+    follower.start();
+
+    assertThat(watched.msUntil(() -> state(TOPIC).isr.length == 3)).isLessThan(10_000);
+  }
+
+  @Test
+  void withoutAQuorumANewTopicHoldsUpItsConnectionOnlyBriefly() throws IOException {
+    watched = WatchedCluster.withOneVoter(1);
+    cluster = watched.cluster;
+    cluster.node(4).kill();
+
+    assertThat(msToRespond("first")).isLessThan(500);
+    assertThat(msToRespond("first")).isLessThan(10);
+    assertThat(msToRespond("second")).isLessThan(10);
+
+    cluster.node(4).start();
+    watched.msUntil(() -> watched.image().topics().getTopic("second") != null);
+    watched.runForMs(1_000);
+    assertThat(cluster.metadata(1, "third").topics().find("third").errorCode()).isZero();
+  }
+
+  private long msToRespond(String topic) {
+    long startMs = cluster.violations.nowMs();
+    assertThat(cluster.metadata(1, topic).topics().find(topic).errorCode())
+        .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
+    return cluster.violations.nowMs() - startMs;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFirewallThatRefusesOnlyTheControllerGetsNoLiveBrokerFenced(boolean votersApart)
+      throws IOException {
+    start(1, votersApart);
+    ClusterNode broker = brokerBesideController();
+
+    cluster.network.refuse(watched.active().host(), broker.host());
+
+    while (broker.insight().mayServe() && cluster.violations.nowMs() < 10_000) {
+      assertThat(watched.fenced).isEmpty();
+      watched.runForMs(10);
+    }
+    cluster.network.heal();
+    watched.runForMs(3_000);
+    broker.kill();
+    assertThat(watched.msUntilReplaced(broker)).isLessThan(200);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {22, 23, 25}) // seeds with a split vote near the end of the stall
+  void votersElectSoonAfterTheirDisksAreFastAgain(int seed) throws IOException {
+    start(seed, false);
+    long endMs = cluster.violations.nowMs() + 20_000;
+    for (ClusterNode node : cluster.all()) {
+      node.machine()
+          .disk()
+          .faults()
+          .syncCost(
+              bytes ->
+                  cluster.scheduler.spend(
+                      Math.max(0, Math.min(4_000, endMs - cluster.violations.nowMs()))
+                          * 1_000_000));
+    }
+    cluster.scheduler.runForMs(20_000);
+
+    long ms =
+        watched.msUntil(() -> cluster.all().stream().allMatch(one -> one.insight().mayServe()));
+    assertThat(ms).isLessThan(6_000);
+  }
+}
