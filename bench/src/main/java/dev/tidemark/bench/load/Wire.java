@@ -28,15 +28,15 @@ public final class Wire implements AutoCloseable {
   private int nextFrame;
 
   Wire(Endpoint broker) throws IOException {
-    InetAddress loopback = InetAddress.getLoopbackAddress();
+    InetAddress host = InetAddress.getByName(broker.host());
     SSLContext tls = broker.tls();
     if (tls == null) {
-      SocketChannel channel = SocketChannel.open(new InetSocketAddress(loopback, broker.port()));
+      SocketChannel channel = SocketChannel.open(new InetSocketAddress(host, broker.port()));
       channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
       input = channel;
       output = channel;
     } else {
-      Socket socket = tls.getSocketFactory().createSocket(loopback, broker.port());
+      Socket socket = tls.getSocketFactory().createSocket(host, broker.port());
       socket.setTcpNoDelay(true);
       input = Channels.newChannel(socket.getInputStream());
       output = Channels.newChannel(socket.getOutputStream());

@@ -29,9 +29,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
@@ -61,7 +63,8 @@ public final class Cluster implements AutoCloseable {
     this.product = product;
     this.directory = rig.newDirectory(product.getClass().getSimpleName());
     for (int id = 1; id <= spec.nodes() + spec.controllers(); id++) {
-      nodes.add(Node.allocate(id, rig));
+      boolean isApart = spec.listeners() == ClusterSpec.Listeners.NAMESPACED;
+      nodes.add(Node.allocate(id, isApart ? Namespaces.host(id) : Endpoint.LOOPBACK, rig));
     }
     brokers = nodes.subList(0, spec.nodes());
     voters = spec.controllers() == 0 ? nodes : nodes.subList(spec.nodes(), nodes.size());
@@ -89,7 +92,7 @@ public final class Cluster implements AutoCloseable {
         join(
             voters,
             node ->
-                node.id() + "@" + Node.address(node.controllerPort()) + ":" + Uuid.randomUuid());
+                node.id() + "@" + node.address(node.controllerPort()) + ":" + Uuid.randomUuid());
     List<Callable<String>> commands = new ArrayList<>();
     for (Node node : nodes) {
       Map<String, String> config =
@@ -116,7 +119,7 @@ public final class Cluster implements AutoCloseable {
   }
 
   String bootstrapServers() {
-    return join(brokers, node -> Node.address(node.clientPort()));
+    return join(brokers, node -> node.address(node.clientPort()));
   }
 
   private static String join(List<Node> nodes, Function<Node, String> part) {
@@ -142,13 +145,18 @@ public final class Cluster implements AutoCloseable {
 
   /** The same through a {@linkplain #launch(int, List) wrapper}. */
   public void start(List<String> wrapper) throws Exception {
+    start(id -> wrapper);
+  }
+
+  /** The same with a wrapper for each node id. */
+  public void start(IntFunction<List<String>> wrappers) throws Exception {
     for (Node node : voters) {
-      launch(node.id(), wrapper);
+      launch(node.id(), wrappers.apply(node.id()));
     }
     if (brokers.size() < nodes.size()) {
       quorum().awaitAllVoters(); // a broker exits if its registration takes too long
       for (Node node : brokers) {
-        launch(node.id(), wrapper);
+        launch(node.id(), wrappers.apply(node.id()));
       }
     }
     for (Node node : brokers) {
@@ -203,7 +211,7 @@ public final class Cluster implements AutoCloseable {
 
   /** Returns the sum of a Tidemark node's samples of one metric. Needs its HTTP listener. */
   public double metric(int id, String name) throws IOException {
-    URL url = URI.create("http://" + Node.address(node(id).httpPort()) + "/metrics").toURL();
+    URL url = URI.create("http://" + node(id).address(node(id).httpPort()) + "/metrics").toURL();
     try (InputStream in = url.openConnection(Proxy.NO_PROXY).getInputStream()) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8)
           .lines()
@@ -276,7 +284,7 @@ public final class Cluster implements AutoCloseable {
   }
 
   public Endpoint endpoint(int id) {
-    return new Endpoint(node(id).clientPort(), tls);
+    return new Endpoint(node(id).host(), node(id).clientPort(), tls);
   }
 
   public JavaClients clients() {
@@ -301,12 +309,23 @@ public final class Cluster implements AutoCloseable {
 
   /** Returns a group's coordinator, according to broker {@code via}. */
   public Endpoint coordinator(String group, int via) throws Exception {
-    var request = new FindCoordinatorRequestData().setKey(group);
-    var found = Wire.call(endpoint(via), request, 3, FindCoordinatorResponseData.class);
-    if (found.errorCode() != 0) {
+    int id = coordinatorId(group, via);
+    if (id < 0) {
       throw new IOException("no coordinator");
     }
-    return endpoint(found.nodeId());
+    return endpoint(id);
+  }
+
+  /** Returns the id of a group's coordinator, or -1. */
+  public int coordinatorId(String group, int via) throws Exception {
+    var request = new FindCoordinatorRequestData().setKey(group);
+    var found = Wire.call(endpoint(via), request, 3, FindCoordinatorResponseData.class);
+    return found.errorCode() == 0 ? found.nodeId() : -1;
+  }
+
+  /** Moves each leadership back to its preferred replica, if that is in sync. */
+  public void electPreferredLeaders() throws Exception {
+    admin().electLeaders(ElectionType.PREFERRED, null).partitions().get();
   }
 
   public Topics topics() {

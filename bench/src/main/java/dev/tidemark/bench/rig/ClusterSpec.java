@@ -19,6 +19,8 @@ public record ClusterSpec(
   /** How clients and other nodes reach a node. */
   public enum Listeners {
     PLAIN,
+    /** Plaintext, at the addresses of {@link Namespaces}. */
+    NAMESPACED,
     /** TLS on every listener. Nodes present a certificate, and clients are anonymous. */
     TLS,
     /** Plaintext, with Tidemark's HTTP listener and one rack per node, for reads at followers. */

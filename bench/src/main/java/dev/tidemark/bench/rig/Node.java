@@ -6,16 +6,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** The id and the loopback ports of a node. A spec's listeners decide which ports are in use. */
+/**
+ * The id, the address and the ports of a node. A spec's listeners decide which ports are in use.
+ */
 public record Node(
-    int id, int clientPort, int controllerPort, int httpPort, int replicationPort, int proxyPort) {
-  static Node allocate(int id, Rig rig) throws IOException {
+    int id,
+    String host,
+    int clientPort,
+    int controllerPort,
+    int httpPort,
+    int replicationPort,
+    int proxyPort) {
+  static Node allocate(int id, String host, Rig rig) throws IOException {
     return new Node(
-        id, rig.freePort(), rig.freePort(), rig.freePort(), rig.freePort(), rig.freePort());
+        id, host, rig.freePort(), rig.freePort(), rig.freePort(), rig.freePort(), rig.freePort());
   }
 
-  static String address(int port) {
-    return "127.0.0.1:" + port;
+  String address(int port) {
+    return host + ":" + port;
   }
 
   /** Returns the listener configs; {@code voters} is empty for a node without a quorum. */
@@ -38,10 +46,12 @@ public record Node(
       config.put("listener.security.protocol.map", "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT");
       config.put(
           "controller.quorum.bootstrap.servers",
-          voters.stream().map(one -> address(one.controllerPort)).collect(Collectors.joining(",")));
+          voters.stream()
+              .map(one -> one.address(one.controllerPort))
+              .collect(Collectors.joining(",")));
     }
     switch (kind) {
-      case PLAIN -> {}
+      case PLAIN, NAMESPACED -> {}
       case TLS -> config.put("listener.security.protocol.map", "CONTROLLER:SSL,PLAINTEXT:SSL");
       case HTTP -> {
         config.put("tidemark.http.listener", address(httpPort));

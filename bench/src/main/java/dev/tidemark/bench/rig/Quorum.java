@@ -47,7 +47,7 @@ public record Quorum(Cluster cluster, List<Node> voters) {
 
   private static boolean leads(Node voter) throws Exception {
     var request = DescribeQuorumRequest.singletonRequest(Topic.CLUSTER_METADATA_TOPIC_PARTITION);
-    Endpoint listener = new Endpoint(voter.controllerPort(), null);
+    Endpoint listener = new Endpoint(voter.host(), voter.controllerPort(), null);
     return Wire.call(listener, request, 0, DescribeQuorumResponseData.class).topics().stream()
         .flatMap(topic -> topic.partitions().stream())
         .anyMatch(

@@ -28,7 +28,7 @@ public final class Relay implements AutoCloseable {
     this.rig = rig;
     this.directory = rig.newDirectory("Relay");
     for (int id = 1; id <= NODES; id++) {
-      nodes.add(Node.allocate(id, rig));
+      nodes.add(Node.allocate(id, Endpoint.LOOPBACK, rig));
     }
   }
 

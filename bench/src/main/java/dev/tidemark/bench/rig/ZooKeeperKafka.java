@@ -1,5 +1,6 @@
 package dev.tidemark.bench.rig;
 
+import dev.tidemark.bench.load.Endpoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +45,7 @@ public record ZooKeeperKafka(Kafka jars, Process zooKeeper, int zooKeeperPort)
   public Map<String, String> config(ClusterSpec spec) {
     Map<String, String> config = new HashMap<>(jars.config(spec));
     config.put("broker.id", "1");
-    config.put("zookeeper.connect", Node.address(zooKeeperPort));
+    config.put("zookeeper.connect", Endpoint.LOOPBACK + ":" + zooKeeperPort);
     return config;
   }
 
