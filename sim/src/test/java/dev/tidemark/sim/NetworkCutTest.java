@@ -41,9 +41,12 @@ class NetworkCutTest {
 
   private void create(String topic, ClusterNode leader) {
     int id = leader.id();
-    var request =
-        AdminRequests.createTopic(
-            topic, List.of(List.of(id, id % 3 + 1, (id + 1) % 3 + 1)), Map.of());
+    create(topic, List.of(id, id % 3 + 1, (id + 1) % 3 + 1));
+  }
+
+  private void create(String topic, List<Integer> replicas) {
+    int id = replicas.get(0);
+    var request = AdminRequests.createTopic(topic, List.of(replicas), Map.of());
     assertThat(
             AdminErrors.first(
                 cluster.call(id, ApiKeys.CREATE_TOPICS, 7, request, ApiMessage.class)))
@@ -130,19 +133,26 @@ class NetworkCutTest {
   void aBrokerThatStillServesAPartitionKeepsItsConnections() throws IOException {
     watched = WatchedCluster.withOneVoter(1);
     cluster = watched.cluster;
-    assertThat(cluster.create(1, "single", 3, 1)).isEqualTo(Errors.NONE);
+    create("pair", List.of(1, 2));
+    create("single", List.of(1));
+    create("stuck", List.of(1, 3));
     cluster.node(4).kill();
+    cluster.node(3).kill();
+    RoutingClient served = new RoutingClient(cluster, "pair", Work.PRODUCE, 20);
     watched.runForMs(7_000);
+    int successes = served.successes();
 
     for (int i = 0; i < 3; i++) { // each call would fail on a connection that is closing
-      MetadataResponseData response = cluster.metadata(1, "single", "t");
-      assertThat(leadersOf(response, "single")).containsExactlyInAnyOrder(-1, 2, 3);
-      assertThat(leadersOf(response, "t")).containsExactlyInAnyOrder(1, 2, 3);
+      MetadataResponseData response = cluster.metadata(1, "pair", "single", "stuck");
+      assertThat(leadersOf(response, "pair")).containsExactly(1);
+      assertThat(leadersOf(response, "single")).containsExactly(-1);
+      assertThat(leadersOf(response, "stuck")).containsExactly(-1);
     }
+    watched.msUntil(() -> served.successes() > successes);
 
     cluster.node(4).start();
     watched.msUntil(() -> cluster.node(1).insight().mayServe());
-    assertThat(leadersOf(cluster.metadata(1, "single"), "single")).contains(1);
+    assertThat(leadersOf(cluster.metadata(1, "single"), "single")).containsExactly(1);
   }
 
   private static List<Integer> leadersOf(MetadataResponseData response, String topic) {
