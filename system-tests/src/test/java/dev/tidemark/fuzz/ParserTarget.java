@@ -106,8 +106,8 @@ public enum ParserTarget {
         request.unknownTaggedFields().add(new RawTaggedField(tag, input));
       }
       call("monitor.SnapshotField", "queryIn", request);
-      call("scrub.CheckField", "queryIn", request);
-      call("compare.CompareField", "callsIn", request);
+      call("repair.scrub.CheckField", "queryIn", request);
+      call("repair.compare.CompareField", "callsIn", request);
     }
   },
 
@@ -115,8 +115,8 @@ public enum ParserTarget {
   LOG_FILES(IOException.class) {
     @Override
     void parse(byte[] input) throws Throwable {
-      call("log.LeaderEpochs", "parse", (Object) input);
-      call("replica.LostTailList", "parse", input, "lost-tails");
+      call("log.epoch.LeaderEpochs", "parse", (Object) input);
+      call("replica.losttail.LostTailList", "parse", input, "lost-tails");
     }
 
     @Override
