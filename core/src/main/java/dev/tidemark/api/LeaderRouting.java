@@ -10,9 +10,8 @@ import org.apache.kafka.metadata.PartitionRegistration;
  *
  * <p>A client asks a broker to which it is connected for the leader, and one that uses a single
  * partition is connected only to that partition's leader. So this broker does not name itself for a
- * partition that it refuses. If it serves no other partition either, it also closes the connection,
- * since the client would otherwise keep asking here. See
- * docs/decisions/0046-the-lease-is-a-shortcut.md.
+ * partition that it refuses. If it is cut off, it also closes the connection, since the client
+ * would otherwise keep asking here. See docs/decisions/0046-the-lease-is-a-shortcut.md.
  */
 public final class LeaderRouting {
   private final int nodeId;
@@ -23,21 +22,21 @@ public final class LeaderRouting {
     this.refusals = refusals;
   }
 
+  /** Whether a response must not name the partition's leader. */
+  public boolean withholdsLeader(String topic, int index, PartitionRegistration partition) {
+    return partition.leader == nodeId && refusals.isRefused(topic, index);
+  }
+
   /**
-   * Whether the response to {@code request} must not name the partition's leader. The connection
-   * may then close after that response.
+   * If this broker is cut off, closes the connection after the response to a request for leaders,
+   * and returns true.
    */
-  public boolean withholdsLeader(
-      Request request, String topic, int index, PartitionRegistration partition) {
-    if (partition.leader != nodeId || !refusals.isRefused(topic, index)) {
+  public boolean sendElsewhere(Request request) {
+    if (!refusals.isCutOff()) {
       return false;
     }
-    // Reconnecting makes clients back off, which is only worth it if a successor can exist.
-    if (partition.replicas.length > 1 && !refusals.servesAny()) {
-      Probe.CLIENT_SENT_ELSEWHERE.reached();
-      request.closeAfterResponse(
-          "this broker cannot prove that it leads its partitions, so the client should ask another");
-    }
+    Probe.CLIENT_SENT_ELSEWHERE.reached();
+    request.closeAfterResponse("this broker is cut off, so the client should ask another");
     return true;
   }
 }

@@ -37,6 +37,7 @@ public final class LeaseOrRounds implements LeaderProofs {
   private static final long DESERTED_MS = 1_000;
   private static final long WATCH_MS = 1_000;
 
+  private static final long WATCH_WITHOUT_LEASE_MS = 250;
   private static final long TICK_MS = 100;
 
   /** A longer gap between two ticks means that this shard, and not its followers, was silent. */
@@ -49,6 +50,7 @@ public final class LeaseOrRounds implements LeaderProofs {
   private final ReplicaRounds rounds;
   private final Predicate<String> allowsUncleanElection;
   private final Consumer<Consumer<PartitionLeader>> forEachLeader;
+  private final Runnable whileCutOff;
   private final Shard shard;
   private final int shardIndex;
   private final Map<PartitionLeader, ArrayDeque<Waiter>> waiting = new LinkedHashMap<>();
@@ -60,20 +62,25 @@ public final class LeaseOrRounds implements LeaderProofs {
   private long graceStartMs;
   private boolean isTicking;
   private boolean isCheckScheduled;
-  private boolean hasServingLeader; // during a tick
+  private boolean hasServingLeader; // while the leaders are visited
 
-  /** {@code allowsUncleanElection} tests a topic's name. */
+  /**
+   * {@code allowsUncleanElection} tests a topic's name. {@code whileCutOff} runs repeatedly while
+   * the broker {@linkplain Refusals#isCutOff is cut off}.
+   */
   public LeaseOrRounds(
       LeaderLease lease,
       ReplicaRounds rounds,
       Predicate<String> allowsUncleanElection,
       Consumer<Consumer<PartitionLeader>> forEachLeader,
+      Runnable whileCutOff,
       ShardCalls<?> shards) {
     ShardCalls<LeaderLease> grantor = shards.with(any -> lease);
     this.lease = lease;
     this.requestRenewal = () -> grantor.run(0, LeaderLease::requestRenewal);
     this.rounds = rounds;
     this.forEachLeader = forEachLeader;
+    this.whileCutOff = whileCutOff;
     this.allowsUncleanElection = allowsUncleanElection;
     this.shard = shards.shard(shards.here());
     this.shardIndex = shards.here();
@@ -104,7 +111,7 @@ public final class LeaseOrRounds implements LeaderProofs {
     }
     startTicking();
     boolean isConfirmed = hasRecentRound(leader);
-    lease.refusals().setRefused(leader.log().id(), !isConfirmed && !mayBeProvenSoon(leader));
+    lease.refusals().setRefused(leader, !isConfirmed && !mayBeProvenSoon(leader));
     return isConfirmed;
   }
 
@@ -162,19 +169,32 @@ public final class LeaseOrRounds implements LeaderProofs {
   /** Notices the end of the lease even if all clients already wait for responses. */
   private void watchLease() {
     long untilEndingMs = lease.untilEndingMs(nowMs());
+    long pauseMs = needsRounds() ? WATCH_WITHOUT_LEASE_MS : WATCH_MS;
     shard
         .timers()
-        .schedule(
-            untilEndingMs > 0 ? Math.min(untilEndingMs, WATCH_MS) : WATCH_MS, this::watchLease);
-    if (!isTicking && needsRounds()) {
-      forEachLeader.accept(
-          leader -> {
-            LogId id = leader.log().id();
-            // No client would come to a refused partition, so only a round can end the refusal.
-            if (leader.awaitsCommit() || lease.refusals().isRefused(id.topic(), id.partition())) {
-              startTicking();
-            }
-          });
+        .schedule(untilEndingMs > 0 ? Math.min(untilEndingMs, pauseMs) : pauseMs, this::watchLease);
+    if (!needsRounds()) {
+      return;
+    }
+    if (!isTicking) {
+      hasServingLeader = false;
+      forEachLeader.accept(this::tickUnlessIdleAndConfirmed);
+      lease.refusals().setConfirmed(shardIndex, hasServingLeader);
+    }
+    if (lease.refusals().isCutOff()) {
+      whileCutOff.run();
+    }
+  }
+
+  /** The long polls of its followers confirm an idle leader, so it needs no further rounds. */
+  private void tickUnlessIdleAndConfirmed(PartitionLeader leader) {
+    LogId id = leader.log().id();
+    hasServingLeader |= hasRecentRound(leader);
+    if (leader.awaitsCommit()
+        || lease.refusals().isRefused(id.topic(), id.partition())
+        || (!leader.isSingleReplica()
+            && !leader.hasConfirmedRound(rounds.startedWithin(RECENT_MS / 2)))) {
+      startTicking();
     }
   }
 
@@ -212,7 +232,6 @@ public final class LeaseOrRounds implements LeaderProofs {
   private void tick() {
     isTicking = !waiting.isEmpty() || !awaitingRenewal.isEmpty() || needsRounds();
     if (!isTicking) {
-      lease.refusals().setConfirmed(shardIndex, false);
       return;
     }
     shard.timers().schedule(TICK_MS, this::tick);
@@ -270,7 +289,7 @@ public final class LeaseOrRounds implements LeaderProofs {
       if (byRound) {
         Probe.PROVEN_BY_REPLICAS.reached();
       }
-      lease.refusals().setRefused(leader.log().id(), !isProven);
+      lease.refusals().setRefused(leader, !isProven);
       queue.remove().done.accept(isProven);
     }
   }

@@ -1,6 +1,6 @@
 package dev.tidemark.membership;
 
-import dev.tidemark.log.common.LogId;
+import dev.tidemark.replica.PartitionLeader;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
@@ -14,6 +14,7 @@ import org.apache.kafka.common.TopicPartition;
 public final class Refusals {
   private final BooleanSupplier holdsLease;
   private final Set<TopicPartition> unproven = ConcurrentHashMap.newKeySet();
+  private final Set<TopicPartition> replaceable = ConcurrentHashMap.newKeySet();
   private final Set<Integer> confirmedShards = ConcurrentHashMap.newKeySet();
   private volatile boolean refusesAll;
 
@@ -27,9 +28,13 @@ public final class Refusals {
         && !holdsLease.getAsBoolean();
   }
 
-  /** Whether replica rounds still confirm one of this broker's leaders. */
-  public boolean servesAny() {
-    return !refusesAll && !confirmedShards.isEmpty();
+  /**
+   * Whether the broker serves no partition, and refuses one that may have a successor. Its whole
+   * metadata may then be outdated.
+   */
+  public boolean isCutOff() {
+    return (refusesAll || (!replaceable.isEmpty() && confirmedShards.isEmpty()))
+        && !holdsLease.getAsBoolean();
   }
 
   /** A request has waited in vain for a strict lease. This lasts until the lease is granted. */
@@ -37,11 +42,16 @@ public final class Refusals {
     refusesAll = true;
   }
 
-  void setRefused(LogId id, boolean isRefused) {
-    if (isRefused) {
-      unproven.add(keyOf(id.topic(), id.partition()));
-    } else if (!unproven.isEmpty()) {
-      unproven.remove(keyOf(id.topic(), id.partition()));
+  void setRefused(PartitionLeader leader, boolean isRefused) {
+    if (!isRefused && unproven.isEmpty()) {
+      return;
+    }
+    TopicPartition key = keyOf(leader.log().id().topic(), leader.log().id().partition());
+    if (!isRefused) {
+      unproven.remove(key);
+      replaceable.remove(key);
+    } else if (unproven.add(key) && !leader.isSingleReplica()) {
+      replaceable.add(key);
     }
   }
 
@@ -56,6 +66,8 @@ public final class Refusals {
   void onLeaseGranted() {
     refusesAll = false;
     unproven.clear();
+    replaceable.clear();
+    confirmedShards.clear();
   }
 
   private static TopicPartition keyOf(String topic, int partition) {

@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -79,6 +80,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   private @Nullable LargeFrame reading; // being parsed in the background
   private @Nullable String closeReason; // set while the last started requests finish
   private Map<ApiKeys, Runnable> whenEnded = Map.of();
+  private Runnable whenReleased = () -> {};
   private boolean hasEnded;
 
   /** {@code saslListener} is required if the connection's protocol has SASL. */
@@ -125,6 +127,18 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   void onAuthenticated(KafkaPrincipal principal) {
     client = client.withPrincipal(principal);
     connection.limitFrameBytes(Integer.MAX_VALUE);
+  }
+
+  void whenReleased(Runnable action) {
+    whenReleased = action;
+  }
+
+  /** Whether the oldest request is of one of these APIs, and is older than {@code ms}. */
+  boolean hasWaitedFor(Set<ApiKeys> apis, long ms) {
+    Request oldest = started.peek();
+    return oldest != null
+        && apis.contains(oldest.api())
+        && metrics.nowNs() - oldest.startedNs() > ms * 1_000_000;
   }
 
   private boolean isAuthenticated() {
@@ -419,14 +433,20 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
       }
     }
     if (closed) {
-      started.forEach(Request::abandon);
-      started.clear();
+      abandonStarted();
     } else if (closeReason != null && started.isEmpty()) {
       closeFor(closeReason);
     } else if (peerClosed && reading == null && started.isEmpty() && queued.isEmpty()) {
       release();
     } else {
       updateReading();
+    }
+  }
+
+  /** An abandoned request may complete at once, and so change the queue. */
+  private void abandonStarted() {
+    while (!started.isEmpty()) {
+      started.remove().abandon();
     }
   }
 
@@ -539,10 +559,10 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     queued.forEach(InboundFrame::release);
     queued.clear();
     if (!draining) {
-      started.forEach(Request::abandon);
-      started.clear();
+      abandonStarted();
     }
     hasEnded = true;
+    whenReleased.run();
     whenEnded.values().forEach(Runnable::run);
   }
 }

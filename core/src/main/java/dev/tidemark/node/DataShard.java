@@ -32,6 +32,7 @@ import dev.tidemark.network.ClientConnection;
 import dev.tidemark.network.ClientErrorLogLimiter;
 import dev.tidemark.network.HandlerRegistry;
 import dev.tidemark.network.SaslListener;
+import dev.tidemark.network.WaitingConnections;
 import dev.tidemark.partition.Partitions;
 import dev.tidemark.partition.request.HostedLostTails;
 import dev.tidemark.partition.request.PartitionRouter;
@@ -70,6 +71,7 @@ final class DataShard {
   private final HandlerRegistry registry;
   private final RequestMetrics requestMetrics;
   private final ClientErrorLogLimiter clientErrors;
+  private final WaitingConnections connections = new WaitingConnections();
   private final ClientQuotas quotas;
   private final ShardMonitor monitor;
   private final PartitionRouter router;
@@ -180,6 +182,7 @@ final class DataShard {
             replication.rounds(),
             new UncleanTopics(view, new EffectiveConfigs(nodeId, config.texts())),
             partitions::forEachLeader,
+            connections::closeAll,
             shards));
     ReadGates gates = gates(membership, replication);
     Mirrors mirrors =
@@ -288,8 +291,9 @@ final class DataShard {
 
   Connection.Listener accept(Connection connection, @Nullable SaslListener sasl) {
     shard.requireCurrent();
-    return new ClientConnection(
-        connection, shard, registry, requestMetrics, clientErrors, sasl, quotas);
+    return connections.add(
+        new ClientConnection(
+            connection, shard, registry, requestMetrics, clientErrors, sasl, quotas));
   }
 
   /**

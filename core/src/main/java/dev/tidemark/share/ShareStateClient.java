@@ -56,7 +56,7 @@ final class ShareStateClient {
   void send(StateCall call, Consumer<PartitionData> done) {
     TopicImage topic = peers.view().image().topics().getTopic(TOPIC);
     if (topic == null) {
-      creation.create(List.of(TOPIC), () -> done.accept(unavailable(call)));
+      creation.createWithinLimit(List.of(TOPIC), () -> done.accept(unavailable(call)));
       return;
     }
     String key = call.key();

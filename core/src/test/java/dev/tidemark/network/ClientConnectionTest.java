@@ -96,6 +96,19 @@ class ClientConnectionTest {
   }
 
   @Test
+  void requestsMayCompleteWhileTheBrokerClosesTheirConnection() {
+    receive(produce(), 1);
+    receive(produce(), 2);
+    produces.forEach(one -> one.whenAbandoned(() -> one.respond(new ProduceResponseData())));
+
+    connection.closeFor("a test");
+
+    assertThat(produces).allMatch(Request::isAbandoned);
+    assertThat(peer.respondedIds()).isEmpty();
+    assertThat(peer.framesInUse).isZero();
+  }
+
+  @Test
   void noProduceRequestOvertakesOneThatABugHasFailed() {
     receive(produce(), 1);
     throwsOnce = true;

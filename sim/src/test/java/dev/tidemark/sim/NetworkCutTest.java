@@ -110,11 +110,7 @@ class NetworkCutTest {
       default -> cluster.network.cut(leader.host(), watched.active().host());
     }
 
-    long[] pausesMs = pausesMs(clients, 8_000);
-    assertThat(pausesMs[Work.PRODUCE.ordinal()]).isLessThan(4_000);
-    assertThat(pausesMs[Work.FETCH.ordinal()]).isLessThan(4_000);
-    // A commit that was appended waits for offsets.commit.timeout.ms.
-    assertThat(pausesMs[Work.COMMIT.ordinal()]).isLessThan(5_500);
+    assertThat(Arrays.stream(pausesMs(clients, 7_000))).allMatch(ms -> ms < 4_000);
     assertThat(state(TOPIC).leader).isNotEqualTo(leader.id());
   }
 
@@ -127,6 +123,26 @@ class NetworkCutTest {
     forEachPeer(leader, cluster.network::cut);
 
     assertThat(Arrays.stream(pausesMs(clients, 9_000))).allMatch(ms -> ms < 7_000);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4})
+  void clientsLeaveTwoBrokersThatAreCutOffTogether(int seed) throws IOException {
+    watched =
+        new WatchedCluster(
+            seed, List.of("broker", "broker", "broker", "broker", "broker", "controller"));
+    cluster = watched.cluster;
+    create(TOPIC, List.of(1, 3, 4));
+    create("idle", List.of(2, 4, 5));
+    List<RoutingClient> clients = List.of(new RoutingClient(cluster, TOPIC, Work.PRODUCE, 20));
+    watched.runForMs(500);
+
+    for (int other = 3; other <= 6; other++) {
+      cluster.network.cut(cluster.hostOf(1), cluster.hostOf(other));
+      cluster.network.cut(cluster.hostOf(2), cluster.hostOf(other));
+    }
+
+    assertThat(pausesMs(clients, 8_000)[0]).isLessThan(6_000);
   }
 
   @Test

@@ -59,7 +59,7 @@ final class MetadataResponseBuilder {
     MetadataResponseData response = brokers();
     KeyedCollections.reserve(response.topics(), topics.size());
     topics.forEach(response.topics()::add);
-    return response;
+    return routed(response);
   }
 
   /** {@code deniedCreations} are the missing topics that the client may not create. */
@@ -72,6 +72,20 @@ final class MetadataResponseBuilder {
         topic.setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
       }
       response.topics().add(topic);
+    }
+    return routed(response);
+  }
+
+  /**
+   * A broker that is cut off also leaves itself out. Java's consumer would otherwise reconnect to
+   * fetch from its last leader, and then ask there again.
+   */
+  private MetadataResponseData routed(MetadataResponseData response) {
+    if (!wantsRecordedLeaders
+        && response.brokers().size() > 1
+        && response.topics().stream().anyMatch(topic -> !topic.partitions().isEmpty())
+        && routing.sendElsewhere(request)) {
+      response.brokers().removeIf(broker -> broker.nodeId() == nodes.nodeId());
     }
     return response;
   }
@@ -139,7 +153,7 @@ final class MetadataResponseBuilder {
           isUnfenced ? LegacyErrors.listenerNotFound(version) : Errors.LEADER_NOT_AVAILABLE;
       result.setErrorCode(error.code()).setLeaderId(-1);
     } else if (!nodes.isServed(topic, id, partition, listener)
-        || (!wantsRecordedLeaders && routing.withholdsLeader(request, topic, id, partition))) {
+        || (!wantsRecordedLeaders && routing.withholdsLeader(topic, id, partition))) {
       result.setErrorCode(Errors.LEADER_NOT_AVAILABLE.code()).setLeaderId(-1);
     }
     return result;

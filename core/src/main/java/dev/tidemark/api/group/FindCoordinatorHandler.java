@@ -114,15 +114,16 @@ public final class FindCoordinatorHandler implements RequestHandler {
   }
 
   private void findAll(Request request, FindCoordinatorRequestData data) {
+    ListenerName listener = request.client().listenerName();
     FindCoordinatorResponseData response = new FindCoordinatorResponseData();
     if (request.version() >= FIRST_BATCHED_VERSION) {
       for (String key : data.coordinatorKeys()) {
-        Coordinator found = find(data.keyType(), key, request);
+        Coordinator found = find(data.keyType(), key, listener);
         boolean isFound = found.errorCode() == Errors.NONE.code();
         response.coordinators().add(isFound ? found.setErrorMessage(null) : found);
       }
     } else {
-      Coordinator found = find(data.keyType(), data.key(), request);
+      Coordinator found = find(data.keyType(), data.key(), listener);
       response
           .setErrorCode(found.errorCode())
           .setErrorMessage(found.errorMessage())
@@ -130,11 +131,11 @@ public final class FindCoordinatorHandler implements RequestHandler {
           .setHost(found.host())
           .setPort(found.port());
     }
+    routing.sendElsewhere(request);
     request.respond(response);
   }
 
-  private Coordinator find(byte keyType, String key, Request request) {
-    ListenerName listener = request.client().listenerName();
+  private Coordinator find(byte keyType, String key, ListenerName listener) {
     String name = topicOf(keyType);
     if (name == null) {
       return errorResult(
@@ -157,7 +158,7 @@ public final class FindCoordinatorHandler implements RequestHandler {
           Errors.COORDINATOR_NOT_AVAILABLE,
           "%s-%d has no leader on listener %s.".formatted(name, id, listener.value()));
     }
-    if (routing.withholdsLeader(request, name, id, partition)) {
+    if (routing.withholdsLeader(name, id, partition)) {
       proofs.onWithheld(new TopicPartition(name, id));
       return errorResult(
           key,

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client of one partition that finds its broker as Kafka's Java client does, with the default
- * timeouts. It asks only the brokers to which it is connected, as long as there is one, and
+ * timeouts. It asks only the listed brokers to which it is connected, as long as there is one, and
  * believes them. It connects to a leader when it needs it, and has no other knowledge of the
  * cluster.
  */
@@ -46,6 +46,7 @@ public final class RoutingClient {
   private final long pauseMs;
   private final Set<Integer> connected = new TreeSet<>();
   private final Map<Integer, Long> connectedAtNs = new HashMap<>();
+  private List<Integer> listed;
   private int leader = NONE;
   private int leaderEpoch = NONE;
   private long backoffMs = MIN_BACKOFF_MS;
@@ -56,6 +57,7 @@ public final class RoutingClient {
   public RoutingClient(SimulatedCluster cluster, String topic, Work work, long pauseMs) {
     this.client = new ClusterClient(cluster, "routing-" + topic + "-" + work.ordinal(), topic);
     this.work = work;
+    this.listed = client.nodes().stream().map(ClusterNode::id).toList();
     this.pauseMs = pauseMs;
     client.execute(this::next);
   }
@@ -130,7 +132,8 @@ public final class RoutingClient {
   }
 
   private void lookUp() {
-    int asked = connected.isEmpty() ? leastRecentlyTried() : client.pick(List.copyOf(connected));
+    List<Integer> ready = listed.stream().filter(connected::contains).toList();
+    int asked = ready.isEmpty() ? leastRecentlyTried() : client.pick(ready);
     if (work == Work.COMMIT) {
       var request = new FindCoordinatorRequestData().setCoordinatorKeys(List.of(GROUP));
       call(asked, ApiKeys.FIND_COORDINATOR, FIND_COORDINATOR_VERSION, request, this::onLookedUp);
@@ -142,7 +145,7 @@ public final class RoutingClient {
   }
 
   private int leastRecentlyTried() {
-    List<Integer> all = new ArrayList<>(client.nodes().stream().map(ClusterNode::id).toList());
+    List<Integer> all = new ArrayList<>(listed);
     int first = client.randomness().nextInt(all.size());
     all.add(0, all.remove(first));
     return all.stream()
@@ -155,12 +158,16 @@ public final class RoutingClient {
     if (response instanceof FindCoordinatorResponseData found) {
       leader = found.coordinators().isEmpty() ? NONE : found.coordinators().get(0).nodeId();
     } else if (response instanceof MetadataResponseData metadata) {
+      if (!metadata.brokers().isEmpty()) {
+        listed = metadata.brokers().stream().map(broker -> broker.nodeId()).toList();
+      }
       metadata.topics().stream()
           .flatMap(topic -> topic.partitions().stream())
           .filter(one -> one.partitionIndex() == 0 && one.leaderEpoch() >= leaderEpoch)
           .forEach(
               one -> {
-                leader = one.leaderId();
+                // A consumer keeps fetching from its last leader until it learns of another.
+                leader = one.leaderId() == NONE && work == Work.FETCH ? leader : one.leaderId();
                 leaderEpoch = one.leaderEpoch();
               });
     }
