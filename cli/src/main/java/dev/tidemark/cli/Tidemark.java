@@ -88,8 +88,17 @@ public final class Tidemark {
   }
 
   /** Runs a command through picocli, without changing the logging configuration. */
-  static int execute(List<String> args) {
+  static int execute(List<String> given) {
+    List<String> args;
+    try {
+      args =
+          ArgumentFiles.expand(
+              given, notice -> System.err.println("tidemark: " + TextTable.escape(notice)));
+    } catch (CommandException failure) {
+      return report(failure);
+    }
     CommandLine line = RootCommand.parserFor(args);
+    line.setExpandAtFiles(false);
     line.setCaseInsensitiveEnumValuesAllowed(true);
     line.setUsageHelpAutoWidth(true);
     line.setParameterExceptionHandler(
