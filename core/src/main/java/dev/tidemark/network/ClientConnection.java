@@ -10,6 +10,7 @@ import dev.tidemark.metrics.RequestMetrics;
 import dev.tidemark.protocol.ErrorText;
 import dev.tidemark.protocol.request.LargeRequests;
 import dev.tidemark.protocol.request.ReceivedRequest;
+import dev.tidemark.protocol.request.RemovedVersionException;
 import dev.tidemark.protocol.request.RequestLimitException;
 import dev.tidemark.quota.ClientQuotas;
 import dev.tidemark.shard.Failures;
@@ -56,6 +57,8 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
    * many frames are waiting to be parsed.
    */
   private static final int MAX_BACKLOG = 256;
+
+  private static final int MAX_LOGGED_ID_CHARS = 200;
 
   private record LargeFrame(InboundFrame frame, LargeFrameQueue.Task task) {}
 
@@ -268,6 +271,8 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     if (response != null && started.isEmpty() && isAuthenticated() && !closed && !peerClosed) {
       errorLog.logFailure("A request from " + client.connectionId(), cause);
       connection.send(response);
+    } else if (cause instanceof RemovedVersionException removed) {
+      closeOldClient(removed);
     } else if (cause instanceof InvalidRequestException
         || cause instanceof UnsupportedVersionException) {
       closeFor(String.valueOf(cause.getMessage()));
@@ -462,6 +467,20 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
             client.connectionId(),
             client.address(),
             ErrorText.shorten(reason));
+      }
+      end();
+    }
+  }
+
+  /** Such a client sees only a closed connection, so the operator must learn the cause here. */
+  private void closeOldClient(RemovedVersionException cause) {
+    if (!closed) {
+      if (errorLog.shouldLog(ClientErrorLogLimiter.Kind.OLD_CLIENT)) {
+        LOG.warn(
+            "Disconnecting client '{}' at {}: {}. Upgrade it to a release that works with Kafka 4.",
+            ErrorText.shorten(cause.clientId(), MAX_LOGGED_ID_CHARS),
+            client.address(),
+            cause.getMessage());
       }
       end();
     }

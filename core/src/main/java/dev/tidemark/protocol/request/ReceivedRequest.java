@@ -67,9 +67,12 @@ public record ReceivedRequest(
             true,
             sizeInBytes);
       }
-      throw new UnsupportedVersionException(
+      String message =
           "version %d of %s is not supported; the supported versions are %d to %d"
-              .formatted(version, api.name, api.oldestVersion(), api.latestVersion()));
+              .formatted(version, api.name, api.oldestVersion(), api.latestVersion());
+      throw version >= 0 && version < api.oldestVersion()
+          ? new RemovedVersionException(message, header.clientId())
+          : new UnsupportedVersionException(message);
     }
     return parseBody(header, frame, sizeInBytes);
   }
