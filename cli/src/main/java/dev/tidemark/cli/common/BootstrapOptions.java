@@ -1,5 +1,6 @@
 package dev.tidemark.cli.common;
 
+import dev.tidemark.config.HostPort;
 import dev.tidemark.config.InvalidConfigException;
 import dev.tidemark.protocol.field.PrincipalField;
 import dev.tidemark.server.call.Caller;
@@ -134,8 +135,21 @@ public final class BootstrapOptions {
   public String asOption() {
     boolean isDefault =
         servers == null || (commandConfig == null && servers.equals(defaultServers()));
-    return (isDefault ? "" : " --bootstrap-server " + CommandText.quote(String.valueOf(servers)))
-        + (commandConfig == null ? "" : " --command-config " + CommandText.quote(commandConfig));
+    return isDefault ? configOption() : asOption(String.valueOf(servers));
+  }
+
+  /** Like {@link #asOption()}, with other bootstrap servers. */
+  public String asOption(String addresses) {
+    return " --bootstrap-server " + CommandText.quote(addresses) + configOption();
+  }
+
+  private String configOption() {
+    return commandConfig == null ? "" : " --command-config " + CommandText.quote(commandConfig);
+  }
+
+  /** All bootstrap servers, whether or not they respond. */
+  public List<HostPort> allServers() throws CommandException {
+    return addresses().stream().map(one -> new HostPort(one.host(), one.port())).toList();
   }
 
   private Properties properties(String addresses) throws CommandException {

@@ -6,11 +6,16 @@ import dev.tidemark.cli.common.ExitCodes;
 import dev.tidemark.cli.common.OutputOptions;
 import dev.tidemark.cli.common.TextTable;
 import dev.tidemark.cli.common.WaitNotice;
+import dev.tidemark.config.HostPort;
+import dev.tidemark.server.call.Caller;
 import dev.tidemark.server.contract.Finding.Severity;
+import dev.tidemark.server.diagnosis.BootstrapChecks;
 import dev.tidemark.server.diagnosis.Cause;
 import dev.tidemark.server.diagnosis.Diagnosis;
 import dev.tidemark.server.diagnosis.Doctor;
+import dev.tidemark.server.survey.ClusterCalls;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,7 +46,13 @@ public final class DoctorCommand implements Callable<Integer> {
     Diagnosis everything;
     WaitNotice notice = WaitNotice.start(bootstrap.calls());
     try (notice) {
-      everything = Doctor.diagnose(bootstrap.calls()).withOptions(bootstrap.asOption());
+      Caller caller = bootstrap.caller();
+      List<HostPort> servers = bootstrap.allServers();
+      // Beside the survey, so that a server that hangs costs its timeout only once.
+      var separate =
+          ClusterCalls.async(() -> BootstrapChecks.run(caller, servers, bootstrap::asOption));
+      Diagnosis ofOne = Doctor.diagnose(bootstrap.calls()).withOptions(bootstrap.asOption());
+      everything = separate.join().map(ofOne::withFirst).orElse(ofOne);
     }
     Diagnosis shown = all || failOn == Severity.INFO ? everything : everything.withoutInfo();
     output.print(shown, () -> printText(shown, everything.causes().size() - shown.causes().size()));

@@ -4,6 +4,7 @@ import dev.tidemark.server.contract.Finding;
 import dev.tidemark.server.contract.Finding.Severity;
 import dev.tidemark.server.contract.Tolerance;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,26 @@ public record Diagnosis(
         partitions,
         causes.stream().filter(one -> one.severity() != Severity.INFO).toList(),
         findings.stream().filter(one -> one.severity() != Severity.INFO).toList(),
+        unknown,
+        tolerance);
+  }
+
+  /** Returns this diagnosis with a finding that outranks all others. */
+  public Diagnosis withFirst(Finding first) {
+    Cause cause =
+        new Cause(
+            first.check(),
+            first.severity(),
+            first.subject(),
+            first.problem(),
+            first.remedy(),
+            first.command(),
+            List.of());
+    return new Diagnosis(
+        brokers,
+        partitions,
+        Stream.concat(Stream.of(cause), causes.stream()).toList(),
+        Stream.concat(Stream.of(first), findings.stream()).toList(),
         unknown,
         tolerance);
   }
