@@ -3,11 +3,13 @@ package dev.tidemark.config;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.metadata.BrokerControlConfig;
+import dev.tidemark.quorum.ListedControllers;
 import dev.tidemark.quorum.QuorumAddress;
 import dev.tidemark.quorum.QuorumTimeouts;
 import dev.tidemark.quorum.QuorumVoter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /** The configs that concern a node's role in its cluster. Times are in milliseconds. */
@@ -75,6 +77,24 @@ public final class ClusterConfig {
     return voters.stream().allMatch(voter -> voter.nodeId() == config.nodeId())
         ? List.of()
         : voters;
+  }
+
+  /** The controllers according to the configs. Those of {@link #join} may be any nodes. */
+  public ListedControllers listedControllers() {
+    JoinConfig join = join();
+    return new ListedControllers(
+        Stream.concat(
+                bootstrapServers().stream(),
+                staticVoters().stream().map(voter -> requireNonNull(voter.address())))
+            .toList(),
+        Stream.concat(join.founders().stream(), join.peers().stream())
+            .map(QuorumAddress::host)
+            .toList());
+  }
+
+  /** Whether any config lists nodes of the cluster, apart from this node as the only voter. */
+  public boolean listsPeers() {
+    return join().isEnabled() || !bootstrapServers().isEmpty();
   }
 
   public JoinConfig join() {

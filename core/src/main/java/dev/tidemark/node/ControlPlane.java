@@ -266,7 +266,8 @@ final class ControlPlane {
         cluster.quorumTimeouts(),
         config.metadataSnapshots(),
         cluster.staticVoters(),
-        others);
+        others,
+        cluster.listedControllers());
   }
 
   private ControllerConfig controllerConfig() {

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param staticVoters controller.quorum.voters: the voters until the log has a voter set
  * @param otherListeners this node's other controller listeners, by name, so that the quorum can
  *     move to another listener one node at a time
+ * @param listed where to look for voters that are not at their stored addresses
  */
 public record QuorumNodeConfig(
     int nodeId,
@@ -30,7 +31,8 @@ public record QuorumNodeConfig(
     QuorumTimeouts timeouts,
     SnapshotConfig snapshots,
     List<QuorumVoter> staticVoters,
-    Map<String, QuorumAddress> otherListeners) {
+    Map<String, QuorumAddress> otherListeners,
+    ListedControllers listed) {
   public QuorumNodeConfig {
     bootstrapServers = List.copyOf(bootstrapServers);
   }
@@ -47,6 +49,7 @@ public record QuorumNodeConfig(
         timeouts,
         snapshots,
         List.of(),
-        otherListeners);
+        otherListeners,
+        listed);
   }
 }

@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>While its leader is unresponsive, Raft polls other nodes for the leader without any backoff. A
  * response that names no new leader is therefore delayed by the retry backoff. A Fetch request that
- * gets no response at all starts a {@link LeaderSearch}.
+ * gets no response at all starts a {@link LeaderSearch}. Votes and failed Fetch requests also make
+ * the {@link VoterLocator} check whether their destination has moved.
  */
 final class RaftChannel implements NetworkChannel {
   /** A Fetch response is overdue this long after the peer should have sent it. */
@@ -64,8 +65,9 @@ final class RaftChannel implements NetworkChannel {
   private final long timeoutMs;
   private final long retryMs;
   private final QuorumNodeConfig config;
-  private final Map<String, PeerConnection> peers = new LinkedHashMap<>();
-  private final Map<String, PeerConnection> abandoned = new LinkedHashMap<>();
+  private final VoterLocator locator;
+  private final Map<QuorumAddress, PeerConnection> peers = new LinkedHashMap<>();
+  private final Map<QuorumAddress, PeerConnection> abandoned = new LinkedHashMap<>();
   private final Set<Integer> destinations = new TreeSet<>();
   private final PeerTraffic traffic = new PeerTraffic();
   private Predicate<ApiMessage> isDropped = response -> false;
@@ -89,6 +91,7 @@ final class RaftChannel implements NetworkChannel {
     this.knownLeader = knownLeader;
     this.config = config;
     this.dialer = dialer;
+    this.locator = new VoterLocator(config, dialer, shard);
     this.timers = shard.timers();
     this.clock = shard.clock();
     this.floor = floor;
@@ -126,6 +129,10 @@ final class RaftChannel implements NetworkChannel {
 
   private long requestTimeoutMs() {
     return Math.max(timeoutMs, floor.ms());
+  }
+
+  VoterLocator locator() {
+    return locator;
   }
 
   PeerTraffic traffic() {
@@ -169,6 +176,9 @@ final class RaftChannel implements NetworkChannel {
       // it is the unresponsive one.
       long heldMs = knownLeader.get().isLeader(request.destination().id()) ? fetch.maxWaitMs() : 0;
       call.search(fetch, heldMs + OVERDUE_MS);
+    } else if (call.api == ApiKeys.VOTE) {
+      // Not only after a failure, since another node may have taken over the address.
+      locator.search(addressOf(request.destination()));
     }
     call.send();
   }
@@ -192,9 +202,7 @@ final class RaftChannel implements NetworkChannel {
   private List<PeerConnection> connectToAllBut(Node unresponsive) {
     return connect(
         Stream.concat(config.bootstrapServers().stream(), voterAddresses())
-            .filter(
-                address ->
-                    !address.equals(new QuorumAddress(unresponsive.host(), unresponsive.port()))));
+            .filter(address -> !address.equals(addressOf(unresponsive))));
   }
 
   private List<PeerConnection> connect(Stream<QuorumAddress> addresses) {
@@ -225,6 +233,7 @@ final class RaftChannel implements NetworkChannel {
     private final ApiKeys api;
     private final CompletableFuture<RaftResponse.Inbound> future;
     private @Nullable LeaderSearch ownSearch;
+    private final QuorumAddress routed;
     private final PeerConnection peer;
     private final long sentMs = clock.monotonicMs();
     private final long floorLimitMs = floor.nextLimitMs();
@@ -234,7 +243,8 @@ final class RaftChannel implements NetworkChannel {
       this.request = request;
       this.api = ApiKeys.forId(request.data().apiKey());
       this.future = future;
-      this.peer = peer(request.destination());
+      this.routed = locator.route(addressOf(request.destination()));
+      this.peer = peer(routed);
     }
 
     void send() {
@@ -251,7 +261,7 @@ final class RaftChannel implements NetworkChannel {
         complete(RaftUtil.errorResponse(api, Errors.BROKER_NOT_AVAILABLE));
       } else {
         onFailed(PeerConnection.Failure.TIMED_OUT);
-        abandon(addressOf(request.destination()));
+        abandon(routed);
       }
     }
 
@@ -262,7 +272,7 @@ final class RaftChannel implements NetworkChannel {
     }
 
     private boolean isAbandoned() {
-      return !peer.equals(peers.get(addressOf(request.destination())));
+      return !peer.equals(peers.get(routed));
     }
 
     private boolean isFetchFromLeader() {
@@ -314,6 +324,9 @@ final class RaftChannel implements NetworkChannel {
         return;
       }
       cancelTimeout();
+      if (api == ApiKeys.FETCH) {
+        locator.search(addressOf(request.destination()));
+      }
       int epoch = knownLeader.get().epoch();
       if (failure == PeerConnection.Failure.REFUSED
           && isFetchFromLeader()
@@ -366,12 +379,12 @@ final class RaftChannel implements NetworkChannel {
     }
   }
 
-  private static String addressOf(Node node) {
-    return node.host() + ":" + node.port();
+  private static QuorumAddress addressOf(Node node) {
+    return new QuorumAddress(node.host(), node.port());
   }
 
   /** Keeps the oldest abandoned request, which is the first that a slow node responds to. */
-  private void abandon(String address) {
+  private void abandon(QuorumAddress address) {
     PeerConnection peer = peers.remove(address);
     if (peer == null) {
       return;
@@ -384,12 +397,11 @@ final class RaftChannel implements NetworkChannel {
     }
   }
 
-  private PeerConnection peer(Node node) {
-    String address = addressOf(node);
+  private PeerConnection peer(QuorumAddress address) {
     PeerConnection peer = peers.get(address);
     if (peer == null || peer.inFlight() > 0) {
       abandon(address);
-      peer = new PeerConnection(dialer, timers, clientId, node.host(), node.port());
+      peer = new PeerConnection(dialer, timers, clientId, address.host(), address.port());
       peer.countIn(traffic);
       peers.put(address, peer);
     }
@@ -400,6 +412,7 @@ final class RaftChannel implements NetworkChannel {
   public void close() {
     endBootstrapPoll();
     cancelSearch();
+    locator.close();
     peers.values().forEach(PeerConnection::close);
     peers.clear();
     abandoned.values().forEach(PeerConnection::close);

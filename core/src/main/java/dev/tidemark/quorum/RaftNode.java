@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
@@ -160,6 +161,14 @@ final class RaftNode {
     channel.searchAmong(voters::voters);
     channel.withholdPreVotesWhile(pause::isActive);
     channel.whenLeaderRefuses(this::suspectLeader);
+    channel.locator().recognizeVotersWith(this::storedAddress);
+  }
+
+  private Optional<QuorumAddress> storedAddress(ControllerStatus status) {
+    return client
+        .voterNode(status.nodeId(), listenerName)
+        .filter(voter -> SeededRaftClient.isVoter(client, voter.id(), status.directoryId()))
+        .map(voter -> new QuorumAddress(voter.host(), voter.port()));
   }
 
   /**

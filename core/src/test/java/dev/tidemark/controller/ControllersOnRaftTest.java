@@ -6,6 +6,7 @@ import dev.tidemark.controller.broker.BrokerIncarnation;
 import dev.tidemark.controller.broker.RegistrationDecision;
 import dev.tidemark.env.Reply;
 import dev.tidemark.protocol.AdminRequests;
+import dev.tidemark.quorum.ListedControllers;
 import dev.tidemark.quorum.QuorumAddress;
 import dev.tidemark.quorum.QuorumBootstrap;
 import dev.tidemark.quorum.QuorumNodeConfig;
@@ -87,7 +88,8 @@ class ControllersOnRaftTest {
                   QuorumTimeouts.DEFAULTS,
                   SnapshotConfig.DEFAULTS,
                   List.of(),
-                  Map.of())));
+                  Map.of(),
+                  new ListedControllers(List.of(), List.of()))));
     }
     nodes.forEach(ControllerNode::start);
   }

@@ -74,7 +74,8 @@ final class QuorumCluster {
               timeouts,
               snapshots,
               List.of(),
-              Map.of());
+              Map.of(),
+              new ListedControllers(bootstrap, List.of()));
       QuorumMember member = new QuorumMember(machine, network, settings, truth);
       member.dir().create();
       if (votes) {

@@ -51,7 +51,8 @@ class RaftChannelTest {
               QuorumTimeouts.DEFAULTS,
               SnapshotConfig.DEFAULTS,
               List.of(),
-              Map.of()));
+              Map.of(),
+              new ListedControllers(List.of(), List.of())));
 
   /** Holds fetches and responds to votes. */
   private static final class Server implements Connection.Listener {

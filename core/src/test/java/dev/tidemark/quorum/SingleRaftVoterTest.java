@@ -64,7 +64,8 @@ class SingleRaftVoterTest {
               QuorumTimeouts.DEFAULTS,
               snapshots,
               List.of(),
-              Map.of());
+              Map.of(),
+              new ListedControllers(List.of(), List.of()));
       log =
           new RaftMetadataLog(
               machine.disk().root(), settings, (Shard) shard, new VirtualDialer(shard));

@@ -21,6 +21,8 @@ public enum Feature {
   RESTORE,
   /** The run ends with the recovery from a lost quorum. */
   QUORUM_RECOVERY,
+  /** The metadata log starts with voter addresses at which nothing listens. */
+  MOVED_VOTERS,
   /** Partitions expire transactional producers between their transactions. */
   EXPIRING_PRODUCERS,
   /** A compacted topic whose tombstones expire. */

@@ -45,6 +45,7 @@ public final class SimulatedCluster {
   private static final long WALL_MS = 1_700_000_000_000L;
   private static final long LIMIT_MS = 60_000;
   private static final long CALL_MS = 40_000;
+  private static final int FORMER_CONTROLLER_PORT = 19_093;
 
   public final Scheduler scheduler;
   public final VirtualNetwork network;
@@ -61,6 +62,7 @@ public final class SimulatedCluster {
   private final Set<String> hosts = new HashSet<>();
   private final SimShard client;
   private @Nullable SimulatedCluster other;
+  private int storedControllerPort = ClusterNode.CONTROLLER_PORT;
   private Function<String, Map<String, String>> addedTopicConfigs = topic -> Map.of();
   private final Map<String, PeerConnection> connections = new TreeMap<>();
 
@@ -141,6 +143,11 @@ public final class SimulatedCluster {
     brokers().forEach(node -> node.linkFiles().put(link, addresses));
   }
 
+  /** Makes {@link #formatted} store the voters with a port that they have since given up. */
+  void storeFormerVoterAddresses() {
+    storedControllerPort = FORMER_CONTROLLER_PORT;
+  }
+
   /** Formats nodes 1 to {@code roles.size()}; those with the controller role are the voters. */
   public SimulatedCluster formatted(List<String> roles, Map<String, String> overrides)
       throws IOException {
@@ -157,7 +164,7 @@ public final class SimulatedCluster {
         controllers.add(id);
         voters.add(
             new QuorumVoter(
-                id, new Uuid(77, id), new QuorumAddress(hostOf(id), ClusterNode.CONTROLLER_PORT)));
+                id, new Uuid(77, id), new QuorumAddress(hostOf(id), storedControllerPort)));
       }
     }
     for (int id = 1; id <= roles.size(); id++) {

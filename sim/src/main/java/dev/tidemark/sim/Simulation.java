@@ -58,6 +58,7 @@ public final class Simulation {
   private static final int PERCENT_SPARE_BROKERS = 10;
   private static final int PERCENT_DEFAULTS = 33;
   private static final int PERCENT_VOTERS_APART = 15;
+  private static final int PERCENT_MOVED_VOTERS = 15;
   private static final int PERCENT_UNSAFE = 25;
   static final int PERCENT_QUORUM = 35;
   private static final int PERCENT_BOUNDED = 20;
@@ -336,6 +337,10 @@ public final class Simulation {
         transactionSetup != null && transactionSetup.idExpirationMs() > 0);
     NodeFeatures features = new NodeFeatures(cluster, coverage, layout, emphasis);
     List<String> roles = (votersApart ? layout.withVotersApart() : layout).roles();
+    if (coverage.addIf(
+        Feature.MOVED_VOTERS, cluster.randomness("moved-voters").chance(PERCENT_MOVED_VOTERS))) {
+      cluster.storeFormerVoterAddresses();
+    }
     cluster.formatted(
         roles,
         IntStream.range(0, roles.size())

@@ -34,7 +34,6 @@ final class NotDrawn {
           Map.entry(
               "(Alter|Delete)ShareGroupOffsets DeleteShareGroupState",
               "The model of a share group assumes that its state stays; ShareGroupTest covers them"),
-          Map.entry("UpdateRaftVoter", "The checkers assume fixed nodes and addresses"),
           Map.entry(
               "tidemark.link.config.dir",
               "The simulator gives each process its links' addresses itself"),

@@ -11,6 +11,7 @@ import dev.tidemark.network.ClientConnection;
 import dev.tidemark.network.ClientErrorLogLimiter;
 import dev.tidemark.network.HandlerRegistry;
 import dev.tidemark.quorum.Leadership;
+import dev.tidemark.quorum.ListedControllers;
 import dev.tidemark.quorum.MetadataBatch;
 import dev.tidemark.quorum.MetadataLog;
 import dev.tidemark.quorum.QuorumAddress;
@@ -110,7 +111,8 @@ final class QuorumVoterProcess implements MetadataLog.Listener {
             new QuorumTimeouts(1000, 1000, 2000, 2000, 20, 500), // for slow machines
             SnapshotConfig.DEFAULTS,
             List.of(),
-            Map.of());
+            Map.of(),
+            new ListedControllers(List.of(), List.of()));
     onShard(
         () -> {
           RaftMetadataLog started = new RaftMetadataLog(dir(), settings, shard, dialer);

@@ -62,9 +62,12 @@ public final class StoredConfigs {
         || !properties.getOrDefault("broker.id", "-1").startsWith("-");
   }
 
+  /** A node with any list of its own reads the stored controllers later, and tells them apart. */
   private static boolean lacksControllers(Map<String, String> properties) {
     return properties.getOrDefault("process.roles", "").equals("broker")
         && !properties.containsKey("controller.quorum.bootstrap.servers")
-        && !properties.containsKey("controller.quorum.voters");
+        && !properties.containsKey("controller.quorum.voters")
+        && properties.getOrDefault("tidemark.form", "").isBlank()
+        && properties.getOrDefault("tidemark.join", "").isBlank();
   }
 }
