@@ -171,14 +171,18 @@ public record ConfigDefinition<T>(
             : "must be a list, separated by commas, of " + String.join(", ", choices));
   }
 
-  /** Comma-separated addresses, each of which must have a host. */
+  /**
+   * Comma-separated addresses, each of which must have a host. A node id, as in
+   * controller.quorum.voters, is dropped.
+   */
   public static ConfigDefinition<List<String>> ofAddresses(String name) {
     ConfigDefinition<List<String>> list = ofList(name, List.of());
     return new ConfigDefinition<>(
         name,
         List.of(),
         text -> {
-          List<String> addresses = list.parse(text);
+          List<String> addresses =
+              list.parse(text).stream().map(one -> one.replaceFirst("^\\d+@", "")).toList();
           addresses.forEach(HostPort::parseRemote);
           return addresses.stream().map(HostPort::withoutProtocol).toList();
         },

@@ -44,6 +44,7 @@ public final class ConfigParser {
                 ::check);
     parser.security.forEach(parser::checkSecurityKey);
     parser.warnIfSynonymsDiffer();
+    parser.warnIfAddressesHaveIds();
     parser.checkQuorum();
     parser.checkGroups();
     AuthorizerConfigs.check(parser.texts, parser.listeners, parser.warnings);
@@ -113,6 +114,20 @@ public final class ConfigParser {
     warnIfOverridden(SupportedConfigs.LOG_DIR, SupportedConfigs.LOG_DIRS);
     if (number(SupportedConfigs.BROKER_ID) >= 0) {
       warnIfOverridden(SupportedConfigs.BROKER_ID, SupportedConfigs.NODE_ID);
+    }
+  }
+
+  private void warnIfAddressesHaveIds() {
+    for (var list :
+        List.of(
+            SupportedConfigs.TIDEMARK_FORM,
+            SupportedConfigs.TIDEMARK_JOIN,
+            SupportedConfigs.CONTROLLER_QUORUM_BOOTSTRAP_SERVERS)) {
+      if (texts.getOrDefault(list.name(), "").contains("@")) {
+        warnings.add(
+            list.name()
+                + " takes HOST:PORT, so each ID@ in it is ignored; to choose a node's id, set node.id.");
+      }
     }
   }
 

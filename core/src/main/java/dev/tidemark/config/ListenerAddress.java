@@ -34,9 +34,24 @@ public record ListenerAddress(String name, String host, int port, String securit
     return new ListenerAddress(name, newHost, port, securityProtocol);
   }
 
+  /** This listener with another port. */
+  public ListenerAddress withPort(int newPort) {
+    return new ListenerAddress(name, host, newPort, securityProtocol);
+  }
+
+  /** Whether a host is one of the spellings of all local addresses. */
+  public static boolean isAnyAddress(String host) {
+    return host.equals("0.0.0.0") || host.equals("::");
+  }
+
   @Override
   public String toString() {
-    return name + "://" + (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
+    return name + "://" + hostAndPort();
+  }
+
+  /** HOST:PORT, with an IPv6 address in brackets. */
+  public String hostAndPort() {
+    return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
   }
 
   private static InvalidConfigException malformed(String key, String text) {

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A node's listeners and their advertised addresses, which are in the same order. In an advertised
- * address, an empty host means this machine's name, and port 0 the port that the listener is bound
- * to.
+ * address, an empty host is left for the server to decide, and port 0 means the port that the
+ * listener is bound to.
  *
  * @param clients the broker's listeners, in order
  * @param advertised the advertised address of each broker listener
@@ -142,7 +142,7 @@ public record ListenerConfig(
     for (String text : orEmpty(values.value(SupportedConfigs.ADVERTISED_LISTENERS))) {
       ListenerAddress address = ListenerAddress.parse(key, text, protocols);
       if (all.stream().anyMatch(known -> known.name().equals(address.name()))) {
-        if (isAnyAddress(address.host())) {
+        if (ListenerAddress.isAnyAddress(address.host())) {
           throw InvalidConfigException.of(
               key, text, "must be an address that clients can connect to");
         }
@@ -161,7 +161,7 @@ public record ListenerConfig(
     for (ListenerAddress listener : listeners) {
       ListenerAddress address = explicit.get(listener.name());
       if (address == null) {
-        address = isAnyAddress(listener.host()) ? listener.withHost("") : listener;
+        address = ListenerAddress.isAnyAddress(listener.host()) ? listener.withHost("") : listener;
       }
       advertised.add(address);
     }
@@ -225,10 +225,6 @@ public record ListenerConfig(
             "has the name or the address of " + other);
       }
     }
-  }
-
-  private static boolean isAnyAddress(String host) {
-    return host.equals("0.0.0.0") || host.equals("::");
   }
 
   private static List<String> orEmpty(@Nullable List<String> list) {

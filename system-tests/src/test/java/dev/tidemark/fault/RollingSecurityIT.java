@@ -46,7 +46,7 @@ class RollingSecurityIT {
         Pattern.compile("(?s)```properties\n(.*?)```")
             .matcher(Files.readString(Path.of("../docs/security.md")))
             .results()
-            .map(one -> one.group(1))
+            .map(one -> one.group(1).replace("://:", "://host1:")) // only loopback
             .toList();
     assertThat(steps).hasSize(4);
     security = TestSecurity.create();

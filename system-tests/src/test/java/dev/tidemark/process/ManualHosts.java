@@ -33,14 +33,15 @@ final class ManualHosts implements AutoCloseable {
     for (int host = 1; host <= HOSTS; host++) {
       String config =
           """
-          listeners=PLAINTEXT://host2:9092,CONTROLLER://host2:9093
+          listeners=PLAINTEXT://:9092,CONTROLLER://:9093
+          advertised.listeners=PLAINTEXT://host2:9092,CONTROLLER://host2:9093
           controller.listener.names=CONTROLLER
           log.dirs=/var/lib/tidemark
           """;
       requireIn("grow.md", config);
       Files.writeString(
           file(host, ".properties"),
-          local(config.replace("host2", "host" + host))
+          local(config.replace("://:", "://host2:").replace("host2", "host" + host))
               .replace("/var/lib/tidemark", file(host, "").toString()));
     }
   }

@@ -44,7 +44,7 @@ final class ClusterSearch {
   ClusterSearch(BrokerConfig config, PeerCalls calls, Founder founder, List<LogDirIdentity> kept) {
     this.config = config;
     this.join = config.cluster().join();
-    this.own = new OwnAddresses(config);
+    this.own = calls.own();
     this.calls = calls;
     this.founder = founder;
     this.kept = kept;

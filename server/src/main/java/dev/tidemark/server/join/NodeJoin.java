@@ -35,7 +35,7 @@ public final class NodeJoin {
         && (!first.exists(LogDirIdentity.FILE) || first.exists(LogDirIdentity.JOINING_FILE));
   }
 
-  private static Directory firstLogDir(BrokerConfig config) {
+  static Directory firstLogDir(BrokerConfig config) {
     return new FileDirectory(Path.of(config.logDirs().get(0)));
   }
 
@@ -95,29 +95,25 @@ public final class NodeJoin {
    * @throws IOException if it was formatted for another cluster than that of its peers
    */
   public static void findControllers(BrokerConfig config) throws IOException {
+    try (ListedPeers peers = new ListedPeers(config)) {
+      peers.requireNoEarlierConflict();
+      findControllers(config, peers);
+    }
+  }
+
+  private static void findControllers(BrokerConfig config, ListedPeers peers) throws IOException {
     Directory first = firstLogDir(config);
     KnownControllers known = new KnownControllers(first, config.cluster().controllerListener());
     if (!known.read().isEmpty() || !config.cluster().bootstrapServers().isEmpty()) {
       return;
     }
-    String clusterId = LogDirIdentity.read(first).orElseThrow().clusterId();
-    List<QuorumAddress> addresses = new ArrayList<>(new OwnAddresses(config).founders());
-    addresses.addAll(config.cluster().join().peers());
-    try (PeerCalls calls = new PeerCalls(config)) {
-      for (QuorumAddress address : addresses) {
-        if (calls.identify(address) instanceof Peer.Cluster cluster) {
-          if (!cluster.id().equals(clusterId)) {
-            throw new JoinRejectedException(
-                "%s is formatted for cluster %s, but %s is in cluster %s. Nothing was changed; join with an empty log directory, without 'tidemark format'"
-                    .formatted(first.path(), clusterId, address.text(), cluster.id()));
-          }
-          known.write(cluster.controllers());
-          return;
-        }
-      }
+    Optional<List<QuorumAddress>> controllers = peers.controllers();
+    if (controllers.isPresent()) {
+      known.write(controllers.get());
+      return;
     }
     // 'format' has made such a node the only voter of a cluster of its own.
-    boolean needsOthers = !config.cluster().join().peers().isEmpty() || addresses.size() > 1;
+    boolean needsOthers = !config.cluster().join().peers().isEmpty() || peers.toJoin().size() > 1;
     if (needsOthers && QuorumBootstrap.isUnstarted(first)) {
       throw new JoinRejectedException(
           "%s was formatted by hand, and no peer confirms its cluster. It has never run: empty it, and start without 'tidemark format'"

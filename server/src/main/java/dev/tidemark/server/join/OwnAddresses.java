@@ -4,25 +4,26 @@ import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.InvalidConfigException;
 import dev.tidemark.config.ListenerAddress;
 import dev.tidemark.quorum.QuorumAddress;
-import dev.tidemark.server.HostName;
+import dev.tidemark.server.NodeAddresses;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** This node's advertised addresses, and what its ports suggest about those of its peers. */
-record OwnAddresses(BrokerConfig config) {
+record OwnAddresses(BrokerConfig config, NodeAddresses addresses) {
+  OwnAddresses(BrokerConfig config) {
+    this(config, new NodeAddresses(config));
+  }
+
   @Nullable QuorumAddress controller() {
-    return config.allListeners().advertisedControllers().stream()
-        .findFirst()
-        .map(OwnAddresses::of)
-        .orElse(null);
+    return addresses.controller().map(OwnAddresses::of).orElse(null);
   }
 
   @Nullable QuorumAddress broker() {
     return config.advertisedListeners().stream()
         .filter(listener -> listener.name().equals(config.cluster().interBrokerListener()))
         .findFirst()
-        .map(OwnAddresses::of)
+        .map(listener -> of(addresses.advertised(listener.name())))
         .orElse(null);
   }
 
@@ -32,8 +33,7 @@ record OwnAddresses(BrokerConfig config) {
           "The cluster recognizes a node by its address, so give %s a fixed port."
               .formatted(advertised));
     }
-    return new QuorumAddress(
-        advertised.host().isEmpty() ? HostName.local() : advertised.host(), advertised.port());
+    return new QuorumAddress(advertised.host(), advertised.port());
   }
 
   /**

@@ -30,19 +30,24 @@ final class PeerCalls implements AutoCloseable {
       "this node's principal is not authorized; add it to super.users on all nodes";
 
   private final BrokerConfig config;
+  private final OwnAddresses own;
   private final NodeCallers callers;
 
   PeerCalls(BrokerConfig config) {
     this.config = config;
+    this.own = new OwnAddresses(config);
     this.callers = new NodeCallers(config);
+  }
+
+  OwnAddresses own() {
+    return own;
   }
 
   /** Finds out what is at an address, which may belong to any listener. */
   Peer identify(QuorumAddress address) {
     Peer direct = identifyOnAnyListener(address);
     return direct instanceof Peer.Unreachable
-        ? new OwnAddresses(config)
-            .controllerBeside(address)
+        ? own.controllerBeside(address)
             .map(beside -> identify(callers.controllers(), beside))
             .filter(peer -> !(peer instanceof Peer.Unreachable))
             .orElse(direct)

@@ -104,6 +104,7 @@ public final class BrokerProcess {
   private boolean controlledShutdownStarted;
   private volatile boolean stoppingShards;
   private @Nullable NodeNetwork network;
+  private @Nullable SeparateClusterGuard peerGuard;
   private String clusterId = "";
 
   private BrokerProcess(BrokerConfig config, Embedding embedding) {
@@ -290,6 +291,10 @@ public final class BrokerProcess {
     if (isBroker) {
       started.replication().reportDisks(() -> reserves.stream().map(DiskReserve::trend).toList());
     }
+    if (embedding.equals(Embedding.NONE)) {
+      peerGuard = new SeparateClusterGuard(config, started);
+      peerGuard.start(logDirs.get(0));
+    }
     JoiningStart.awaitFounders(config, started);
     sockets.acceptClients(started.shardCount());
     monitoring.use(
@@ -447,6 +452,9 @@ public final class BrokerProcess {
   public void stop() throws IOException, InterruptedException {
     List<StopStep> steps = new ArrayList<>();
     steps.add(links::close);
+    if (peerGuard != null) {
+      steps.add(peerGuard::close);
+    }
     steps.add(this::controlledShutdown);
     if (http != null) {
       steps.add(http::closeClients);
@@ -519,6 +527,9 @@ public final class BrokerProcess {
     crash();
     List<StopStep> steps = new ArrayList<>();
     steps.add(links::close);
+    if (peerGuard != null) {
+      steps.add(peerGuard::close);
+    }
     NodeNetwork sockets = network;
     if (sockets != null) {
       steps.add(sockets::closeClients);

@@ -4,6 +4,7 @@ import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.ListenerAddress;
 import dev.tidemark.network.SaslListener;
 import dev.tidemark.server.BackgroundPool;
+import dev.tidemark.server.NodeAddresses;
 import dev.tidemark.server.SecureRandomness;
 import dev.tidemark.server.join.Founder;
 import dev.tidemark.server.net.ConnectionAdmission;
@@ -71,7 +72,9 @@ final class FounderListener implements Closeable {
         new NettyListener(
             List.of(part), address.name(), address.securityProtocol(), tls.of(address.name()));
     listener = bound;
-    var unused = bound.bind(NodeNetwork.bindAddress(address));
+    NodeAddresses own = new NodeAddresses(config);
+    own.warn();
+    var unused = own.onBound(address, bound.bind(NodeAddresses.toBind(address)));
     bound.accept();
     shard.execute(() -> founder.onListening(shard));
   }

@@ -85,5 +85,9 @@ public final class JoiningStart {
       }
       Thread.sleep(POLL_INTERVAL_MS);
     }
+    if (node.committedMetadata().cluster().brokers().size() == 1
+        && node.committedMetadata().cluster().controllers().isEmpty()) {
+      LOG.warn("Serving alone: no other node of tidemark.form has joined yet; see their logs.");
+    }
   }
 }

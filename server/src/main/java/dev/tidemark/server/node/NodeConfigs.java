@@ -14,7 +14,9 @@ import dev.tidemark.server.config.ConfigFile;
 import dev.tidemark.server.config.ConfigOrigins;
 import dev.tidemark.server.config.ConfigProviders;
 import dev.tidemark.server.config.EnvironmentConfig;
+import dev.tidemark.server.config.UnusedVolumes;
 import dev.tidemark.server.config.Variables;
+import dev.tidemark.server.config.ZooKeeperConfig;
 import dev.tidemark.server.join.StoredConfigs;
 import java.io.File;
 import java.io.IOException;
@@ -70,14 +72,24 @@ public final class NodeConfigs {
     Map<String, ConfigEntry> options = new TreeMap<>();
     overrides.forEach((key, value) -> options.put(key, new ConfigEntry(value, "--override")));
     override(options);
+    BrokerConfig config;
     try {
       resolvePlaceholders();
       applyImageRules();
       StoredConfigs.missingIn(values())
           .forEach((key, value) -> all.put(key, new ConfigEntry(value, "the log directory")));
-      ConfigParser.parse(values()).unknownKeys().forEach(this::dropUnknown);
+      config = BrokerConfig.parse(values());
     } catch (InvalidConfigException e) {
       throw new InvalidConfigException(origins.explain(e));
+    }
+    if (isSet(ZooKeeperConfig.KEY, all.get(ZooKeeperConfig.KEY))
+        && !config.cluster().listsPeers()) {
+      warnings.add(ZooKeeperConfig.check(all, isFormatted()));
+      all.remove(ZooKeeperConfig.KEY);
+    }
+    ConfigParser.parse(values()).unknownKeys().forEach(this::dropUnknown);
+    if (!environment.isEmpty()) {
+      warnings.addAll(UnusedVolumes.warnings(root, config.logDirs()));
     }
     requireNoDataLeftIn(logDirsOfFile);
   }

@@ -11,7 +11,7 @@ import dev.tidemark.logdir.LogDirectories;
 import dev.tidemark.quorum.QuorumAddress;
 import dev.tidemark.quorum.QuorumBootstrap;
 import dev.tidemark.quorum.QuorumVoter;
-import dev.tidemark.server.HostName;
+import dev.tidemark.server.NodeAddresses;
 import dev.tidemark.server.SecureRandomness;
 import dev.tidemark.server.SystemClock;
 import dev.tidemark.server.call.NodeCallers;
@@ -191,13 +191,12 @@ final class NodeFormat {
   }
 
   static QuorumAddress ownAddress(BrokerConfig config) {
-    ListenerAddress advertised = config.allListeners().advertisedControllers().get(0);
-    String host = advertised.host().isEmpty() ? HostName.local() : advertised.host();
+    ListenerAddress advertised = new NodeAddresses(config).controller().orElseThrow();
     if (advertised.port() == 0) {
       throw new IllegalArgumentException(
           "the controller listener %s has no fixed port, so other nodes could not find this controller: set a port in listeners"
               .formatted(advertised));
     }
-    return new QuorumAddress(host, advertised.port());
+    return new QuorumAddress(advertised.host(), advertised.port());
   }
 }

@@ -1,5 +1,7 @@
 package dev.tidemark.server.node;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.ListenerAddress;
 import dev.tidemark.config.SupportedConfigs;
@@ -9,7 +11,7 @@ import dev.tidemark.env.ConnectionBounds;
 import dev.tidemark.node.Broker;
 import dev.tidemark.node.NodeDialers;
 import dev.tidemark.server.Embedding;
-import dev.tidemark.server.HostName;
+import dev.tidemark.server.NodeAddresses;
 import dev.tidemark.server.SystemClock;
 import dev.tidemark.server.net.ConnectionAdmission;
 import dev.tidemark.server.net.ConnectionRate;
@@ -25,11 +27,12 @@ import dev.tidemark.server.net.UnreachablePeers;
 import dev.tidemark.server.tls.ListenerTls;
 import dev.tidemark.server.tls.NodeTls;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.slf4j.Logger;
@@ -48,6 +51,8 @@ final class NodeNetwork {
   private final NodeTls tls;
   private final Embedding embedding;
   private final NetworkConfig limits;
+  private final NodeAddresses own;
+  private final Map<String, ListenerAddress> advertised = new HashMap<>();
   private final UnreachablePeers unreachable = new UnreachablePeers(SystemClock.INSTANCE);
   private final List<ShardNetwork> clients;
   private final List<ShardNetwork> others = new ArrayList<>();
@@ -69,6 +74,8 @@ final class NodeNetwork {
     this.data = data;
     this.control = control;
     this.limits = NetworkConfig.of(config);
+    this.own = new NodeAddresses(config);
+    own.warn();
     this.clients = ShardNetwork.across(data, limits);
     bounds().maxConnectionCreationRate(config.get(SupportedConfigs.MAX_CONNECTION_CREATION_RATE));
     DirectMemory.ofProcess().warnings(config).forEach(LOG::warn);
@@ -213,21 +220,9 @@ final class NodeNetwork {
       listener.limitTo(clients.get(0).connections().rate());
     }
     to.add(listener);
-    bound.add(listener.bind(bindAddress(address)));
-  }
-
-  static InetSocketAddress bindAddress(ListenerAddress address) {
-    InetSocketAddress where =
-        address.host().isEmpty()
-            ? new InetSocketAddress(address.port())
-            : new InetSocketAddress(address.host(), address.port());
-    InetAddress ip = where.getAddress();
-    if (ip != null && !ip.isLoopbackAddress() && address.securityProtocol().equals("PLAINTEXT")) {
-      LOG.warn(
-          "Listener {} is reachable from other machines without encryption or authentication; bind it to 127.0.0.1, or secure it as docs/tls.md describes.",
-          address);
-    }
-    return where;
+    InetSocketAddress socket = listener.bind(NodeAddresses.toBind(address));
+    bound.add(socket);
+    advertised.put(address.name(), own.onBound(address, socket));
   }
 
   /** Starts accepting client connections. */
@@ -247,25 +242,25 @@ final class NodeNetwork {
 
   /** The advertised client listeners, with port 0 replaced by the bound port. */
   List<BrokerIncarnation.Listener> advertised() {
-    return withBoundPorts(config.advertisedListeners(), addresses);
+    return endpoints(config.listeners());
   }
 
   /** The advertised controller listeners, with port 0 replaced by the bound port. */
   List<BrokerIncarnation.Listener> advertisedControllers() {
-    return withBoundPorts(config.allListeners().advertisedControllers(), controllerAddresses);
+    return endpoints(config.allListeners().controllers());
   }
 
-  private static List<BrokerIncarnation.Listener> withBoundPorts(
-      List<ListenerAddress> advertised, List<InetSocketAddress> bound) {
-    List<BrokerIncarnation.Listener> endpoints = new ArrayList<>();
-    for (int i = 0; i < bound.size(); i++) {
-      ListenerAddress address = advertised.get(i);
-      int port = address.port() == 0 ? bound.get(i).getPort() : address.port();
-      String host = address.host().isEmpty() ? HostName.local() : address.host();
-      short protocol = SecurityProtocol.forName(address.securityProtocol()).id;
-      endpoints.add(new BrokerIncarnation.Listener(address.name(), host, port, protocol));
-    }
-    return endpoints;
+  private List<BrokerIncarnation.Listener> endpoints(List<ListenerAddress> bound) {
+    return bound.stream()
+        .map(listener -> requireNonNull(advertised.get(listener.name())))
+        .map(
+            at ->
+                new BrokerIncarnation.Listener(
+                    at.name(),
+                    at.host(),
+                    at.port(),
+                    SecurityProtocol.forName(at.securityProtocol()).id))
+        .toList();
   }
 
   /** Lists the listeners' addresses, for log messages. */

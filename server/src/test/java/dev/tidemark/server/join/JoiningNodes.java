@@ -98,6 +98,10 @@ final class JoiningNodes {
     return node.get(70, TimeUnit.SECONDS);
   }
 
+  boolean isRunning(int machine) {
+    return running.containsKey(machine);
+  }
+
   void kill(int machine) throws Exception {
     running.remove(machine).kill();
   }

@@ -93,6 +93,60 @@ class NodeConfigsTest {
   }
 
   @Test
+  void aZooKeeperConfigWarnsThatTheNodeRunsAlone() throws IOException {
+    assertThat(load("zookeeper.connect=zk:2181\noffsets.topic.replication.factor=1").warnings())
+        .singleElement()
+        .asString()
+        .contains("zookeeper.connect", "line 4", "cluster of its own", "--form");
+  }
+
+  @Test
+  void aZooKeeperConfigWithReplicasIsRejectedOnlyWhileTheNodeHasNoData() throws IOException {
+    String lines = "zookeeper.connect=zk:2181\noffsets.topic.replication.factor=3";
+    assertThatThrownBy(() -> load(lines))
+        .hasMessageContainingAll("zookeeper.connect", "offsets.topic.replication.factor", "--form");
+
+    BrokerProcess.format(load("").values(), FormatOptions.DEFAULTS);
+
+    assertThat(load(lines).warnings()).singleElement().asString().contains("cluster of its own");
+  }
+
+  @Test
+  void aVolumeAtThePathOfAnotherImageIsReportedUnlessItIsUsed() throws IOException {
+    write(
+        "proc/self/mounts",
+        """
+        overlay / overlay rw 0 0
+        /dev/vda1 /var/lib/tidemark ext4 rw 0 0
+        /dev/vda1 /bitnami/kafka ext4 rw 0 0
+        /dev/vda1 /opt/bitnami/kafka/config/certs ext4 ro 0 0
+        """);
+
+    assertThat(load("", "KAFKA_LOG_DIRS=/var/lib/tidemark/data").warnings())
+        .singleElement()
+        .asString()
+        .contains("/bitnami/kafka", "mount it at /var/lib/tidemark");
+    assertThat(load("", "KAFKA_LOG_DIRS=/bitnami/kafka/data").warnings()).isEmpty();
+  }
+
+  @Test
+  void nodeIdsInAListOfAddressesAreIgnoredWithAWarning() throws IOException {
+    BrokerConfig config =
+        BrokerConfig.parse(
+            load("""
+                 listeners=PLAINTEXT://host1:9092,CONTROLLER://host1:9093
+                 controller.listener.names=CONTROLLER
+                 tidemark.form=1@host1:9093,2@host2:9093
+                 """)
+                .values());
+
+    assertThat(config.cluster().join().founders())
+        .extracting(founder -> founder.text())
+        .containsExactly("host1:9093", "host2:9093");
+    assertThat(config.warnings()).singleElement().asString().contains("tidemark.form", "node.id");
+  }
+
+  @Test
   void bitnamisVariablesGiveLoginsAndAcls() throws Exception {
     NodeConfigs configs =
         load(
