@@ -338,7 +338,7 @@ public final class Simulation {
     NodeFeatures features = new NodeFeatures(cluster, coverage, layout, emphasis);
     List<String> roles = (votersApart ? layout.withVotersApart() : layout).roles();
     if (coverage.addIf(
-        Feature.MOVED_VOTERS, cluster.randomness("moved-voters").chance(PERCENT_MOVED_VOTERS))) {
+        Feature.MOVED_VOTERS, cluster.randomness("stale-ports").chance(PERCENT_MOVED_VOTERS))) {
       cluster.storeFormerVoterAddresses();
     }
     cluster.formatted(
