@@ -272,7 +272,8 @@ final class ControlPlane {
         cluster.quorumTimeouts(),
         config.metadataSnapshots(),
         cluster.staticVoters(),
-        others);
+        others,
+        cluster.listedControllers());
   }
 
   private ControllerConfig controllerConfig() {
