@@ -11,21 +11,25 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Replaces each {@code @FILE} with the arguments in that file. Picocli's own reader would change
  * passwords: it drops backslashes in quotes, and ends an argument at a quote or {@code #}.
  *
- * <p>Quotes work as in a shell, but open only at the start of an argument or of an option's value.
- * Messages never show a line, since it may hold a password.
+ * <p>Quotes open only at the start of an argument or of an option's value. In them, a backslash
+ * stays unless it starts an escape. Messages never show a line, since it may hold a password.
  */
 final class ArgumentFiles {
   private static final Pattern BEFORE_QUOTE = Pattern.compile("(--?[\\w-]+=)?");
 
-  /** What followed a backslash to make an escape in quotes, up to release 0.3.0. */
-  private static final String FORMER_ESCAPES = "abfnrtv01234567\\\"";
+  /** The escapes in quotes, which files for earlier releases may rely on. */
+  private static final Pattern ESCAPE =
+      Pattern.compile("[\\\\\"'abfnrtv]|[0-3][0-7]{2}|[0-7]{1,2}");
 
+  private static final String LETTERS = "abfnrtv";
+  private static final String CONTROL_CHARACTERS = "\007\b\f\n\r\t\013";
   private final Consumer<String> notices;
   private final List<String> expanded = new ArrayList<>();
   private final Set<String> open = new HashSet<>();
@@ -78,7 +82,7 @@ final class ArgumentFiles {
     private final String text;
     private final String origin;
     private int at;
-    private boolean hasFormerEscape;
+    private boolean hasControlEscape;
 
     Line(String text, String origin) {
       this.text = text;
@@ -94,10 +98,10 @@ final class ArgumentFiles {
           arguments.add(argument());
         }
       }
-      if (hasFormerEscape) {
+      if (hasControlEscape) {
         notices.accept(
             origin
-                + ": a backslash in quotes is kept as it is, although releases up to 0.3.0 read an escape there. To silence this, use double quotes and double each backslash.");
+                + ": a backslash in quotes starts an escape for a control character. If you meant a backslash, double it.");
       }
       return arguments;
     }
@@ -124,18 +128,26 @@ final class ArgumentFiles {
       return argument.toString();
     }
 
+    private char afterBackslash() {
+      Matcher escape = ESCAPE.matcher(text).region(at, text.length());
+      if (!escape.lookingAt()) {
+        return '\\';
+      }
+      at = escape.end();
+      char first = escape.group().charAt(0);
+      if (Character.isDigit(first)) {
+        hasControlEscape = true;
+        return (char) Integer.parseInt(escape.group(), 8);
+      }
+      int letter = LETTERS.indexOf(first);
+      hasControlEscape |= letter >= 0;
+      return letter < 0 ? first : CONTROL_CHARACTERS.charAt(letter);
+    }
+
     private void appendQuoted(char quote, StringBuilder argument) throws CommandException {
       while (at < text.length() && text.charAt(at) != quote) {
         char next = text.charAt(at++);
-        if (next == '\\' && at < text.length()) {
-          char escaped = text.charAt(at);
-          if (quote == '"' && (escaped == '"' || escaped == '\\')) {
-            next = text.charAt(at++);
-          } else {
-            hasFormerEscape |= FORMER_ESCAPES.indexOf(escaped) >= 0;
-          }
-        }
-        argument.append(next);
+        argument.append(next == '\\' ? afterBackslash() : next);
       }
       if (at++ == text.length() || !isAtEndOfArgument()) {
         throw CommandException.usage(

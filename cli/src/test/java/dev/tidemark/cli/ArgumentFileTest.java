@@ -54,11 +54,11 @@ class ArgumentFileTest {
   }
 
   @Test
-  void aFormerEscapeIsKeptWithANotice() throws IOException {
-    CommandUnderTest command = format("@" + file("arguments", "-t 'a\\tb\\\\c'"));
+  void anEscapeWorksAsInEarlierReleasesButNotSilently() throws IOException {
+    CommandUnderTest command = format("@" + file("arguments", "-t 'a\\101b\\\\c\\'d'"));
 
-    assertId(command, "a\\tb\\\\c");
-    assertThat(command.err()).contains("line 1", "backslash").doesNotContain("a\\tb");
+    assertId(command, "aAb\\c'd");
+    assertThat(command.err()).contains("line 1", "backslash").doesNotContain("101b");
   }
 
   @Test
