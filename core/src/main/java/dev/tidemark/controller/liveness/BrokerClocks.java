@@ -1,5 +1,7 @@
 package dev.tidemark.controller.liveness;
 
+import java.util.Collection;
+import java.util.List;
 import dev.tidemark.env.Clock;
 import dev.tidemark.protocol.field.PrivateField;
 import java.util.Map;
@@ -8,7 +10,9 @@ import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.common.message.BrokerHeartbeatResponseData;
 
 /**
- * Collects the wall clocks in heartbeats, and responds with their median. Runs on the control
+ * Collects the wall clocks in heartbeats, and responds with their median. Any reading may be
+ * outdated, so a clock that jumps forward counts with its old time until the others have been read
+ * again. Clocks that were wrong one after the other thus never form a majority. Runs on the control
  * shard.
  */
 public final class BrokerClocks {
@@ -18,7 +22,25 @@ public final class BrokerClocks {
   /** An older reading may only lower the median, since its clock may have been corrected. */
   private static final long CURRENT_MS = 5_000;
 
-  private record Reading(long wallMs, long receivedMs) {}
+  /** A smaller step is drift, or the varying delay of heartbeats. */
+  private static final long JUMP_MS = 1_000;
+
+  private static final long NONE = Long.MIN_VALUE;
+
+  /** One node's wall clock, as an offset from this node's monotonic clock. */
+  private static final class Reading {
+    long offsetMs;
+    long receivedMs;
+
+    /** A heartbeat may have been delayed, but was sent after its predecessor had arrived. */
+    long takenAfterMs;
+
+    /** When the clock was first seen or has jumped forward; NONE once that is confirmed. */
+    long unconfirmedSinceMs;
+
+    /** NONE until the first reading is confirmed. */
+    long confirmedOffsetMs = NONE;
+  }
 
   private final int nodeId;
   private final Clock clock;
@@ -30,30 +52,57 @@ public final class BrokerClocks {
   }
 
   public void onHeartbeat(BrokerHeartbeatRequestData request, long nowMs) {
-    if (PrivateField.WALL_CLOCK.isIn(request)) {
-      readings.put(
-          request.brokerId(), new Reading(PrivateField.WALL_CLOCK.longIn(request, 0), nowMs));
+    if (request.brokerId() != nodeId && PrivateField.WALL_CLOCK.isIn(request)) {
+      record(request.brokerId(), PrivateField.WALL_CLOCK.longIn(request, 0), nowMs);
     }
+  }
+
+  private void record(int id, long wallMs, long nowMs) {
+    boolean isNew = !readings.containsKey(id);
+    Reading reading = readings.computeIfAbsent(id, any -> new Reading());
+    if (isNew || wallMs - nowMs > reading.offsetMs + JUMP_MS) {
+      reading.unconfirmedSinceMs = nowMs;
+    }
+    reading.offsetMs = wallMs - nowMs;
+    reading.takenAfterMs = isNew || id == nodeId ? nowMs : reading.receivedMs;
+    reading.receivedMs = nowMs;
   }
 
   /** In a tie the earlier clock counts, because it deletes less. */
   public void addMedianTo(BrokerHeartbeatResponseData response) {
     long nowMs = clock.monotonicMs();
-    readings.put(nodeId, new Reading(clock.wallMs(), nowMs));
-    readings.values().removeIf(one -> nowMs - one.receivedMs() > MAX_AGE_MS);
+    record(nodeId, clock.wallMs(), nowMs);
+    readings.values().removeIf(one -> nowMs - one.receivedMs > MAX_AGE_MS);
+    List<Reading> current =
+        readings.values().stream().filter(one -> nowMs - one.receivedMs <= CURRENT_MS).toList();
+    current.forEach(one -> confirm(one, current));
     if (readings.size() > 1) {
       PrivateField.WALL_CLOCK.putLong(
-          response, Math.min(medianMs(nowMs, MAX_AGE_MS), medianMs(nowMs, CURRENT_MS)));
+          response, nowMs + Math.min(medianOffsetMs(readings.values()), medianOffsetMs(current)));
     }
   }
 
-  private long medianMs(long nowMs, long maxAgeMs) {
-    long[] times =
-        readings.values().stream()
-            .filter(one -> nowMs - one.receivedMs() <= maxAgeMs)
-            .mapToLong(one -> one.wallMs() + nowMs - one.receivedMs())
+  @SuppressWarnings("ReferenceEquality") // a clock need not confirm itself
+  private static void confirm(Reading reading, List<Reading> current) {
+    if (reading.unconfirmedSinceMs == NONE
+        || current.stream()
+            .allMatch(one -> one == reading || one.takenAfterMs >= reading.unconfirmedSinceMs)) {
+      reading.unconfirmedSinceMs = NONE;
+      reading.confirmedOffsetMs = reading.offsetMs;
+    }
+  }
+
+  private long medianOffsetMs(Collection<Reading> counted) {
+    long lowestMs = readings.values().stream().mapToLong(one -> one.offsetMs).min().orElseThrow();
+    long[] offsets =
+        counted.stream()
+            .mapToLong(
+                one ->
+                    one.confirmedOffsetMs == NONE
+                        ? lowestMs
+                        : Math.min(one.offsetMs, one.confirmedOffsetMs))
             .sorted()
             .toArray();
-    return times[(times.length - 1) / 2];
+    return offsets[(offsets.length - 1) / 2];
   }
 }

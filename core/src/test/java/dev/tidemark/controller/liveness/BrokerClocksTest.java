@@ -33,6 +33,35 @@ class BrokerClocksTest {
     assertThat(medianAheadMs()).isEqualTo(-WEEK_MS);
   }
 
+  @Test
+  void aClockThatWasJustCorrectedDoesNotHelpAnotherToAMajority() {
+    for (int i = 0; i < 4; i++) {
+      heartbeat(1, 0);
+      heartbeat(2, WEEK_MS);
+      assertThat(medianAheadMs()).isZero();
+      shard.advance(500);
+    }
+
+    heartbeat(1, WEEK_MS);
+    assertThat(medianAheadMs()).isZero();
+
+    heartbeat(2, WEEK_MS); // was in flight during the correction
+    assertThat(medianAheadMs()).isZero();
+  }
+
+  @Test
+  void clocksThatAreAheadAtTheSameTimeRaiseTheMedian() {
+    heartbeat(1, 0);
+    heartbeat(2, 0);
+    for (int i = 0; i < 3; i++) {
+      shard.advance(500);
+      heartbeat(1, WEEK_MS);
+      heartbeat(2, WEEK_MS);
+    }
+
+    assertThat(medianAheadMs()).isEqualTo(WEEK_MS);
+  }
+
   private void heartbeat(int broker, long aheadMs) {
     var request = new BrokerHeartbeatRequestData().setBrokerId(broker);
     PrivateField.WALL_CLOCK.putLong(request, shard.clock().wallMs() + aheadMs);
