@@ -192,6 +192,18 @@ tests:
           - exp_labels: { severity: critical, instance: b1 }
             exp_annotations: { summary: "b1 has damaged records that it cannot repair. Run: tidemark doctor" }
 
+  - name: RemovalOverdue
+    interval: 1m
+    input_series:
+      - { series: 'tidemark_removal_overdue_seconds{instance="b1"}', values: 0+60x70 }
+    alert_rule_test:
+      - { alertname: TidemarkRemovalOverdue, eval_time: 55m }
+      - alertname: TidemarkRemovalOverdue
+        eval_time: 65m
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: b1 }
+            exp_annotations: { summary: "Retention or compaction has stalled on b1. Run: tidemark doctor" }
+
   - name: ReplicaRepaired
     interval: 1m
     input_series:

@@ -136,6 +136,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has damaged records that it cannot repair. Run: tidemark doctor"
 
+      - alert: TidemarkRemovalOverdue
+        expr: tidemark_removal_overdue_seconds >= 3600
+        labels: { severity: warning }
+        annotations:
+          summary: "Retention or compaction has stalled on {{ $labels.instance }}. Run: tidemark doctor"
+
       - alert: TidemarkReplicaRepaired
         expr: >-
           increase(tidemark_scrub_repaired_ranges_total[1h]) > 0

@@ -104,6 +104,29 @@ final class ShardEvents implements CoordinatorEventProcessor {
     }
   }
 
+  /** Kafka's periodic expiry of groups and offsets, by the cautious clock. */
+  private record Expiration(CoordinatorEvent event) implements CoordinatorEvent {
+    @Override
+    public TopicPartition key() {
+      return event.key();
+    }
+
+    @Override
+    public long createdTimeMs() {
+      return event.createdTimeMs();
+    }
+
+    @Override
+    public void run() {
+      ShardTime.whileExpiring(event::run);
+    }
+
+    @Override
+    public void complete(@Nullable Throwable failure) {
+      event.complete(failure);
+    }
+  }
+
   private final Shard shard;
   private final Listener listener;
   private final Deque<Queued> events = new ArrayDeque<>();
@@ -187,10 +210,13 @@ final class ShardEvents implements CoordinatorEventProcessor {
 
   void enqueueResult(CoordinatorEvent event) {
     String name = event.toString();
-    if (!closed && name.contains(EXPIRATION) && shard.clock().expiryMs() == 0) {
+    boolean takesDetour = forcesDetour || mayBeSlow(name);
+    if (closed || !name.contains(EXPIRATION)) {
+      enqueue(event, takesDetour);
+    } else if (shard.clock().expiryMs() == 0) {
       shard.timers().schedule(EXPIRATION_RETRY_MS, () -> enqueueResult(event));
     } else {
-      enqueue(event, forcesDetour || mayBeSlow(name));
+      enqueue(new Expiration(event), takesDetour);
     }
   }
 

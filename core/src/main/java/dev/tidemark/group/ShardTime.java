@@ -5,9 +5,22 @@ import org.apache.kafka.common.utils.Time;
 
 /** Adapts a shard's clock to Kafka's {@link Time}. Sleeping is not supported. */
 public record ShardTime(Clock clock) implements Time {
+  /** Thread-local, because Kafka's coordinator has one clock for timestamps and for expiry. */
+  private static final ThreadLocal<Boolean> IS_EXPIRING = ThreadLocal.withInitial(() -> false);
+
+  /** Runs {@code work} with {@link Clock#expiryMs} in place of the wall time. */
+  static void whileExpiring(Runnable work) {
+    IS_EXPIRING.set(true);
+    try {
+      work.run();
+    } finally {
+      IS_EXPIRING.remove();
+    }
+  }
+
   @Override
   public long milliseconds() {
-    return clock.wallMs();
+    return IS_EXPIRING.get() ? clock.expiryMs() : clock.wallMs();
   }
 
   @Override

@@ -134,8 +134,7 @@ public final class ActiveLogs {
   }
 
   private void addIfCompacted(PartitionLog log) {
-    if (log.config().compact()
-        || !log.manifest().loaded().compaction().isApplied(log.logStartOffset())) {
+    if (log.config().compact()) {
       uncompacted.add(log);
     }
   }
@@ -201,9 +200,14 @@ public final class ActiveLogs {
     while (!due.isEmpty() && due.first().dueMs <= wallMs) {
       PartitionLog log = Objects.requireNonNull(due.pollFirst()).log;
       log.activity().setDue(null);
-      if (log.activity().activate()) {
-        active.add(log);
-      }
+      activate(log);
+    }
+  }
+
+  /** Makes periodic work visit a tracked log, even if it is idle. */
+  public void activate(PartitionLog log) {
+    if (log.activity().activate()) {
+      active.add(log);
     }
   }
 }

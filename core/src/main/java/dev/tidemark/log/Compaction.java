@@ -7,6 +7,7 @@ import dev.tidemark.log.cleaner.CleanerBounds;
 import dev.tidemark.log.cleaner.CleaningPlan;
 import dev.tidemark.log.cleaner.CleaningPlan.LastBatch;
 import dev.tidemark.log.cleaner.CleaningPlan.Source;
+import dev.tidemark.log.common.LogConfig;
 import dev.tidemark.log.epoch.LeaderEpochs;
 import dev.tidemark.log.file.FileNames;
 import dev.tidemark.log.manifest.CompactionMark;
@@ -31,9 +32,12 @@ import java.util.stream.IntStream;
 public final class Compaction {
   /** What applying the mark needs next. */
   public enum Need {
-    /** The mark is applied. */
+    /** The mark is applied, or the topic is no longer compacted. */
     NOTHING,
-    /** This replica compacted later than the leader, and its tombstones have not expired yet. */
+    /**
+     * This replica compacted later than the leader, and its tombstones have not expired yet. Or
+     * {@code min.compaction.lag.ms} was raised.
+     */
     TIME,
     /** The replica has not committed the records that the mark was decided on. */
     RECORDS,
@@ -45,11 +49,18 @@ public final class Compaction {
   }
 
   private final CompactionMarks marks;
+  private final CompactionMark proposed;
   private final LogState state;
   private final LogActivity activity;
   private final LogStatus status;
 
-  Compaction(CompactionMarks marks, LogState state, LogActivity activity, LogStatus status) {
+  Compaction(
+      CompactionMarks marks,
+      CompactionMark proposed,
+      LogState state,
+      LogActivity activity,
+      LogStatus status) {
+    this.proposed = proposed;
     this.marks = marks;
     this.state = state;
     this.activity = activity;
@@ -57,10 +68,12 @@ public final class Compaction {
   }
 
   public Need need(long highWatermark) throws IOException {
-    if (status.isClosedOrFailed() || marks.current().isApplied(state.logStartOffset)) {
+    if (status.isClosedOrFailed()
+        || !state.config.compact()
+        || progress().isApplied(state.logStartOffset)) {
       return Need.NOTHING;
     }
-    CompactionState progress = marks.current();
+    CompactionState progress = progress();
     CompactionMark mark = progress.mark();
     if (progress.cleanBelow() == mark.compactedBelow()
         && purgeableBelow(progress) < mark.purgedBelow()) {
@@ -69,6 +82,9 @@ public final class Compaction {
     if (highWatermark < mark.horizon()
         || state.lastStableOffset(highWatermark) < mark.compactedBelow()) {
       return Need.RECORDS;
+    }
+    if (marks.isWithinLag(progress)) {
+      return Need.TIME;
     }
     int last = state.segments.floor(mark.compactedBelow() - 1);
     if (last == state.segments.count() - 1) {
@@ -79,6 +95,21 @@ public final class Compaction {
             && state.flushes.recoveryPoint() >= state.segments.endOffset(last, state.logEndOffset)
             && IntStream.rangeClosed(0, last).noneMatch(i -> state.segments.get(i).isDirty());
     return isSynced ? Need.PASS : Need.FLUSH;
+  }
+
+  private CompactionState progress() throws IOException {
+    return marks.current().raisedTo(proposed);
+  }
+
+  /**
+   * Whether the topic's config still allows a running pass. A mark says how far replicas may
+   * compact, but each removes only what its current config allows too.
+   */
+  public boolean allows(Cleaner cleaner) throws IOException {
+    LogConfig planned = cleaner.plan().config();
+    return state.config.compact()
+        && (state.config.minCompactionLagMs() <= planned.minCompactionLagMs()
+            || !marks.isWithinLag(cleaner.plan().before()));
   }
 
   /**
@@ -105,7 +136,9 @@ public final class Compaction {
    */
   public Cleaner start(CleanerBounds bounds, boolean isReplicated) throws IOException {
     activity.touch();
-    return new Cleaner(plan(marks.current(), isReplicated), bounds, state.manifest);
+    // The pass drops what is below the log start offset, so no crash may lower that afterwards.
+    state.recordStartNow();
+    return new Cleaner(plan(progress(), isReplicated), bounds, state.manifest);
   }
 
   /**
@@ -153,14 +186,9 @@ public final class Compaction {
   }
 
   private CleaningPlan plan(CompactionState progress, boolean isReplicated) throws IOException {
-    List<Source> sources = new ArrayList<>();
-    for (int i = 0; i < state.segments.count() - 1; i++) {
-      Segment segment = state.segments.get(i);
-      long end = state.segments.endOffset(i, state.logEndOffset);
-      if (segment.baseOffset() < progress.mark().compactedBelow() && segment.size() > 0) {
-        sources.add(new Source(segment.baseOffset(), segment.size(), end));
-      }
-    }
+    long endOffset = progress.mark().compactedBelow();
+    List<Source> sources = sourcesBelow(endOffset);
+    long readsFrom = sources.isEmpty() ? endOffset : sources.get(0).baseOffset();
     Map<Long, LastBatch> lastBatches = new HashMap<>();
     for (ProducerWindow window : state.producers.sorted()) {
       ProducerWindow.Batch last = window.lastBatch();
@@ -175,17 +203,36 @@ public final class Compaction {
         state.config,
         progress,
         purgeableBelow(progress),
-        // Not the log start offset, which differs between replicas and can go back in a crash.
-        Math.max(progress.cleanBelow(), state.segments.first().baseOffset()),
+        Math.max(progress.cleanBelow(), readsFrom),
         sources,
-        new LogReader(state)
-            .abortedTransactions(state.segments.first().baseOffset(), state.logEndOffset),
+        new LogReader(state).abortedTransactions(state.logStartOffset, state.logEndOffset),
         lastBatches,
         state.truncations,
         state.clock.wallMs(),
         state.clock.expiryMs(),
         epochs,
-        isReplicated ? new StoredBatchRules(epochs, state.logStartOffset) : null);
+        isReplicated ? new StoredBatchRules(epochs, state.logStartOffset) : null,
+        isReplicated && !proposed.equals(CompactionMark.NONE));
+  }
+
+  /**
+   * Leaves out the batches below the log start offset. Merging would otherwise carry them into ever
+   * newer segments, and no scan repairs their damage.
+   */
+  private List<Source> sourcesBelow(long endOffset) throws IOException {
+    List<Source> sources = new ArrayList<>();
+    long start = state.logStartOffset;
+    for (int i = Math.max(0, state.segments.floor(start)); i < state.segments.count() - 1; i++) {
+      Segment segment = state.segments.get(i);
+      if (segment.baseOffset() < endOffset && segment.size() > 0) {
+        int position = segment.baseOffset() < start ? segment.checkedPositionOf(start) : 0;
+        if (position < segment.size()) {
+          long end = state.segments.endOffset(i, state.logEndOffset);
+          sources.add(new Source(segment.baseOffset(), position, segment.size(), end));
+        }
+      }
+    }
+    return sources;
   }
 
   /**

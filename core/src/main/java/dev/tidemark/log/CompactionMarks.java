@@ -7,6 +7,7 @@ import dev.tidemark.log.manifest.LogEdit;
 import dev.tidemark.log.manifest.ReplicaManifest;
 import dev.tidemark.log.segment.Segment;
 import dev.tidemark.log.segment.SegmentMarkers;
+import dev.tidemark.log.segment.SegmentSuffix;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +28,12 @@ public final class CompactionMarks {
 
   /** The operations that apply the mark. */
   public Compaction passes() {
-    return new Compaction(this, state, activity, status);
+    return passes(CompactionMark.NONE);
+  }
+
+  /** The same for a {@linkplain #propose proposed} mark, which the pass decides on its way. */
+  public Compaction passes(CompactionMark proposed) {
+    return new Compaction(this, proposed, state, activity, status);
   }
 
   /** Like {@link #loaded}, but reads the manifest if necessary. */
@@ -69,7 +75,7 @@ public final class CompactionMarks {
     return current().mark().horizon();
   }
 
-  /** Adopts what another replica's mark adds to this log's. Returns whether it adds anything. */
+  /** Adopts what a mark adds to this log's. Returns whether it adds anything. */
   public boolean adopt(CompactionMark mark) throws IOException {
     CompactionMark own = current().mark();
     if (!hasRecordsOf(mark) || own.max(mark).equals(own)) {
@@ -120,26 +126,24 @@ public final class CompactionMarks {
   }
 
   /**
-   * Raises the mark over a section that was computed in this event.
+   * Returns a mark over a section that was computed in this event. {@link #adopt} decides it.
    *
    * @param lowestFetchOffset that of the slowest fetching follower. Nothing is purged while a purge
    *     could make it start over
    */
-  public void decide(DirtySection section, long lowestFetchOffset) {
+  public CompactionMark propose(DirtySection section, long lowestFetchOffset) {
     ReplicaManifest manifest = state.manifest.loaded();
     CompactionMark last = manifest.compaction().mark();
     long expired = Math.max(last.purgedBelow(), expiredBelow());
     boolean purges = lowestFetchOffset >= Math.max(expired, manifest.purged().endOffset());
     long endOffset = section.endOffsetExclusive();
     long horizon = section.highWatermark();
-    state.manifest.apply(
-        new LogEdit.RaiseMark(
-            new CompactionMark(
-                endOffset,
-                purges ? expired : 0,
-                purges ? endOffset : 0,
-                horizon,
-                state.epochs.epochForOffset(horizon - 1))));
+    return new CompactionMark(
+        endOffset,
+        purges ? expired : 0,
+        purges ? endOffset : 0,
+        horizon,
+        state.epochs.epochForOffset(horizon - 1));
   }
 
   /**
@@ -170,16 +174,23 @@ public final class CompactionMarks {
     for (int i = 0; i < state.segments.count() - 1; i++) {
       Segment segment = state.segments.get(i);
       long segmentEnd = state.segments.endOffset(i, state.logEndOffset);
-      if (segmentEnd > bound || segment.isDirty() || isTooYoung(segment, nowMs)) {
+      if (segmentEnd > bound || segment.isDirty()) {
         break;
       }
       if (segmentEnd <= first) {
         clean += segment.size();
-      } else {
-        overdue |= dirty == 0 && isOverdue(segment, nowMs);
-        dirty += segment.size();
-        end = segmentEnd;
+        continue;
       }
+      if (isTooYoung(segment, segment::largestTimestampMs, nowMs)) {
+        break;
+      }
+      // A follower's segments end elsewhere than its leader's, so the mark can be inside one.
+      SegmentSuffix rest = segment.baseOffset() < first ? segment.from(first) : null;
+      int cleanBytes = rest == null ? 0 : rest.position();
+      overdue |= dirty == 0 && isOverdue(segment, rest, nowMs);
+      clean += cleanBytes;
+      dirty += segment.size() - cleanBytes;
+      end = segmentEnd;
     }
     return dirty == 0
             || mayHaveUncommittedMarker(highWatermark)
@@ -204,13 +215,55 @@ public final class CompactionMarks {
         && state.producers.sorted().stream().anyMatch(window -> window.coordinatorEpoch() >= 0);
   }
 
-  private boolean isTooYoung(Segment segment, long nowMs) throws IOException {
-    long lagMs = state.config.minCompactionLagMs();
-    return lagMs > 0 && nowMs - segment.largestTimestampMs() < lagMs;
+  /**
+   * Whether {@code min.compaction.lag.ms} protects records that the mark has yet to remove, as when
+   * it was raised after the decision. Of a segment that ends above the mark, only the first batch
+   * counts.
+   */
+  boolean isWithinLag(CompactionState progress) throws IOException {
+    long start = Math.max(progress.cleanBelow(), state.logStartOffset);
+    long end = progress.mark().compactedBelow();
+    if (state.config.minCompactionLagMs() == 0 || start >= end) {
+      return false;
+    }
+    try {
+      for (int i = Math.max(0, state.segments.floor(start));
+          i <= state.segments.floor(end - 1);
+          i++) {
+        Segment segment = state.segments.get(i);
+        boolean isWhole = state.segments.endOffset(i, state.logEndOffset) <= end;
+        // The leader has judged the age by the cautious clock. Only the config is in question.
+        if (segment.size() > 0
+            && isTooYoung(
+                segment,
+                isWhole ? segment::largestTimestampMs : segment::firstMs,
+                state.clock.wallMs())) {
+          return true;
+        }
+      }
+      return false;
+    } finally {
+      activity.trackOpenFiles();
+    }
   }
 
-  private boolean isOverdue(Segment segment, long nowMs) throws IOException {
+  /** Deferred, since it may read a file. */
+  private interface Timestamp {
+    long ms() throws IOException;
+  }
+
+  private boolean isTooYoung(Segment segment, Timestamp timestamp, long nowMs) throws IOException {
+    long lagMs = state.config.minCompactionLagMs();
+    return lagMs > 0 && nowMs - segment.agesFromMs(timestamp.ms(), state.clock.wallMs()) < lagMs;
+  }
+
+  private boolean isOverdue(Segment segment, @Nullable SegmentSuffix rest, long nowMs)
+      throws IOException {
     long lagMs = state.config.maxCompactionLagMs();
-    return lagMs < Long.MAX_VALUE && nowMs - segment.firstMs() > lagMs;
+    if (lagMs == Long.MAX_VALUE) {
+      return false;
+    }
+    long firstMs = rest == null || rest.firstMs() < 0 ? segment.firstMs() : rest.firstMs();
+    return nowMs - segment.agesFromMs(firstMs, state.clock.wallMs()) > lagMs;
   }
 }

@@ -102,9 +102,12 @@ public final class DigestScan {
     if (unended.isPresent() && unended.getAsLong() < query.endOffset()) {
       sums[query.partOf(unended.getAsLong())]++;
     }
-    isCompacting =
-        compactedBelow != query.compactedBelow()
-            || (unended.isEmpty() && Math.max(state.cleanBelow(), logStartOffset) < compactedBelow);
+    boolean isPending =
+        unended.isEmpty() && Math.max(state.cleanBelow(), logStartOffset) < compactedBelow;
+    // A reverted policy leaves each replica wherever its cleaner was.
+    boolean isCanceled = isPending && !log.config().compact();
+    isRewritten |= isCanceled && query.startOffset() < compactedBelow;
+    isCompacting = compactedBelow != query.compactedBelow() || (isPending && !isCanceled);
   }
 
   /** Call on the log's shard after each step. False if the result must be discarded. */

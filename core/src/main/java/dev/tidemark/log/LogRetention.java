@@ -5,6 +5,16 @@ import java.io.IOException;
 
 /** Removes records from the start of a log. */
 public final class LogRetention {
+  /** Whether the oldest segment should be gone. */
+  public enum Due {
+    NO,
+    YES,
+    /** Not yet by the cautious clock, which retention uses. */
+    BY_CLUSTER_CLOCK,
+    /** It was written long enough ago, but a timestamp far in the future keeps it. */
+    BUT_FOR_TIMESTAMP
+  }
+
   private final PartitionLog log;
   private final LogState state;
   private final LogStatus status;
@@ -27,6 +37,25 @@ public final class LogRetention {
   /** Like {@link #deleteOldSegments}, but never raises the log start offset. */
   public int deleteSegmentsBelowStart(long endOffset) throws IOException {
     return deleteSegments(endOffset, false);
+  }
+
+  /** Without {@code byPolicy}, only a segment below the log start offset is due. */
+  public Due due(boolean byPolicy) throws IOException {
+    try {
+      return status.allows(new Retention(state)) ? new Retention(state).due(byPolicy) : Due.NO;
+    } finally {
+      log.activity().trackOpenFiles();
+    }
+  }
+
+  /** The base offset of the oldest segment, which may be below the log start offset. */
+  public long oldestOffset() {
+    return state.segments.first().baseOffset();
+  }
+
+  /** Whether the oldest segment has records at or above the offset. */
+  public boolean oldestEndsAbove(long offset) {
+    return state.segments.endOffset(0, state.logEndOffset) > offset;
   }
 
   /** Whether the oldest segment is past retention, and only its uncommitted records keep it. */

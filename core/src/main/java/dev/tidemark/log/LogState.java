@@ -123,8 +123,14 @@ final class LogState {
    * Puts a served log's start offset into the manifest, unless the first segment's name shows it.
    */
   void recordStart() throws IOException {
-    if (background != null
-        && logStartOffset > segments.first().baseOffset()
+    if (background != null) {
+      recordStartNow();
+    }
+  }
+
+  /** Like {@link #recordStart}, also for a log that is not served. */
+  void recordStartNow() throws IOException {
+    if (logStartOffset > segments.first().baseOffset()
         && logStartOffset > manifest.current().logStartOffset()) {
       manifest.apply(new LogEdit.SetStart(logStartOffset));
     }

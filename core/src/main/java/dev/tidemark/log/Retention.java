@@ -136,14 +136,41 @@ final class Retention {
   }
 
   private boolean isOldestExpired(long bytes) throws IOException {
-    if (state.config.isRestoring()) {
-      return false;
-    }
     Segment oldest = state.segments.first();
-    LogConfig config = state.config;
-    return config.delete()
-        && (isTooOld(oldest, config.retentionMs())
-            || (config.retentionBytes() >= 0 && bytes - oldest.size() >= config.retentionBytes()));
+    return appliesPolicy() && (isTooOld(oldest, state.config.retentionMs()) || isTooLarge(bytes));
+  }
+
+  private boolean appliesPolicy() {
+    return state.config.delete() && !state.config.isRestoring();
+  }
+
+  private boolean isTooLarge(long bytes) {
+    long maxBytes = state.config.retentionBytes();
+    return maxBytes >= 0 && bytes - state.segments.first().size() >= maxBytes;
+  }
+
+  /** See {@link LogRetention#due}. */
+  LogRetention.Due due(boolean byPolicy) throws IOException {
+    Segment oldest = state.segments.first();
+    if (isLogEmpty(oldest)) {
+      return LogRetention.Due.NO;
+    }
+    // A follower keeps a small last segment, to save a roll.
+    if ((isBelowLogStart() && state.segments.count() > 1)
+        || (byPolicy && isOldestExpired(state.segments.sizeInBytes()))) {
+      return LogRetention.Due.YES;
+    }
+    long retentionMs = state.config.retentionMs();
+    if (!byPolicy || !appliesPolicy() || retentionMs < 0) {
+      return LogRetention.Due.NO;
+    }
+    long nowMs = state.clock.clusterMs();
+    if (nowMs - oldest.largestTimestampMs() > retentionMs) {
+      return LogRetention.Due.BY_CLUSTER_CLOCK;
+    }
+    return nowMs - oldest.agesFromMs(oldest.largestTimestampMs(), nowMs) > retentionMs
+        ? LogRetention.Due.BUT_FOR_TIMESTAMP
+        : LogRetention.Due.NO;
   }
 
   /** An empty log keeps its one empty segment. */

@@ -7,37 +7,29 @@ import dev.tidemark.env.Timers;
 import dev.tidemark.log.Compaction;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.cleaner.Cleaner;
-import dev.tidemark.log.cleaner.DirtySection;
 import dev.tidemark.log.common.LogId;
+import dev.tidemark.log.manifest.CompactionMark;
 import dev.tidemark.log.manifest.LogEditor;
 import dev.tidemark.logdir.LogDirectory;
-import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.partition.Partitions;
 import dev.tidemark.partition.hosting.HostedLogs;
 import dev.tidemark.replica.HostedReplica;
-import dev.tidemark.replica.PartitionFollower;
-import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.shard.Failures;
 import dev.tidemark.shard.RestartingShard;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compacts the logs of topics with {@code cleanup.policy=compact}, one at a time. It applies the
- * marks that leaders have decided, and decides those of this shard's leaders: overdue logs first,
- * then by dirty ratio. I/O runs in bounded background steps, between which the data shard swaps in
- * the finished segments. A log that fails is quarantined for a while, and the others are still
- * compacted. Owned by the data shard.
+ * Compacts the logs that its {@link CompactionQueue} chooses, one at a time. A pass applies a mark,
+ * or first decides one. I/O runs in bounded background steps, between which the data shard swaps in
+ * the finished segments. Owned by the data shard.
  */
 public final class LogCleaner {
   private static final Logger LOG = LoggerFactory.getLogger(LogCleaner.class);
@@ -45,8 +37,6 @@ public final class LogCleaner {
   private static final int STEP_BYTES = 1 << 20;
   private static final long SYNC_POLL_MS = 20;
   private static final int MAX_SYNC_POLLS = 500;
-  private static final long FIRST_QUARANTINE_MS = 60_000;
-  private static final int MAX_DOUBLINGS = 6;
 
   private final Shard shard;
   private final Partitions partitions;
@@ -54,39 +44,31 @@ public final class LogCleaner {
   private final CleanerPermit permit;
   private boolean hasPermit;
   private LogCleanerConfig config;
-  private final MetadataView view;
-  private boolean decidesNext;
-  private final Map<LogId, Quarantine> quarantined = new HashMap<>();
-  private final Set<PartitionLog> waiting = new LinkedHashSet<>();
-  private long visits;
+  private final CompactionQueue queue;
   private Timers.@Nullable Timer timer;
   private @Nullable Cleaner running;
-  private @Nullable LogId chosen;
-  private boolean isEnabled;
+  private @Nullable PartitionLog chosen;
+
+  /** The mark of the chosen log's pass, until it is decided. */
+  private @Nullable MarkProposal proposal;
+
   private boolean isIdle;
   private boolean stopped;
 
-  /** How long a failed log is skipped, and how often its backoff has doubled. */
-  private record Quarantine(long untilMs, int doublings) {}
-
-  /** A log for which a mark is due. */
-  private record Candidate(HostedReplica replica, DirtySection section) {
-    boolean isBetterThan(Candidate other) {
-      return (section.overdue() && !other.section.overdue())
-          || (section.overdue() == other.section.overdue()
-              && section.cleanableRatio() > other.section.cleanableRatio());
-    }
-  }
-
+  /** {@code onDamage} gets a log in which a pass has found a damaged batch. */
   public LogCleaner(
       Shard shard,
       Partitions partitions,
       MetadataView view,
       HostedLogs logs,
       CleanerPermit permit,
+      OverdueRemovals overdue,
+      Consumer<PartitionLog> onDamage,
       LogCleanerConfig config) {
+    this.queue =
+        new CompactionQueue(
+            shard.clock(), partitions, view, logs, overdue, onDamage, config.enabled());
     this.permit = permit;
-    this.view = view;
     this.shard = new RestartingShard(shard, "the log cleaner", this::restart);
     this.partitions = partitions;
     this.logs = logs;
@@ -94,12 +76,11 @@ public final class LogCleaner {
   }
 
   public void start() {
-    isEnabled = config.enabled();
     partitions.activeLogs().setCleanerWakeup(this::wake);
     List<LogEditor> manifests = new ArrayList<>();
     partitions.visitReplicas(
         replica -> {
-          if (mayBeCompacted(replica.log())) {
+          if (CompactionQueue.mayBeCompacted(replica.log())) {
             manifests.add(replica.log().manifest());
           }
         });
@@ -160,7 +141,7 @@ public final class LogCleaner {
       abandon(running);
     }
     if (chosen != null) {
-      quarantine(chosen, new IllegalStateException("an internal error, which is logged next"));
+      queue.onFailed(chosen, new IllegalStateException("an internal error, which is logged next"));
     }
     scheduleNext(config.backoffMs());
   }
@@ -168,89 +149,27 @@ public final class LogCleaner {
   private void scheduleNext(long delayMs) {
     running = null;
     chosen = null;
+    proposal = null;
     isIdle = true;
     if (hasPermit) {
       permit.release();
       hasPermit = false;
     }
-    if (!stopped && isEnabled) {
+    if (!stopped) {
       timer = shard.timers().schedule(delayMs, this::cleanNext);
     }
   }
 
   private void cleanNext() {
     isIdle = false;
-    collectChangedLogs();
-    List<HostedReplica> marked = new ArrayList<>();
-    List<Candidate> due = new ArrayList<>();
-    waiting.removeIf(log -> !visit(log, marked, due));
-    Candidate best =
-        due.stream().reduce((one, other) -> other.isBetterThan(one) ? other : one).orElse(null);
-    if (best == null && marked.isEmpty()) {
+    CompactionQueue.Work work = queue.survey();
+    if (work == null) {
       scheduleNext(config.backoffMs());
     } else if (hasPermit || permit.acquire(shard, this::onPermit)) {
       hasPermit = true;
-      // Taking turns keeps other brokers' marks from starving this one's leaders, and the reverse.
-      Candidate deciding = decidesNext || marked.isEmpty() ? best : null;
-      decidesNext = deciding == null;
-      HostedReplica replica = deciding == null ? marked.get(0) : deciding.replica();
-      chosen = replica.log().id();
-      waiting.remove(replica.log());
-      waiting.add(replica.log());
-      if (deciding != null) {
-        decide(deciding);
-      }
-      startWhenSynced(replica, 0);
-    }
-  }
-
-  /** Adds a log to the work that it has. Returns false if it needs no visit until it changes. */
-  private boolean visit(PartitionLog log, List<HostedReplica> marked, List<Candidate> due) {
-    HostedReplica replica = partitions.replicaOf(log);
-    visits++;
-    if (replica == null || !mayBeCompacted(log)) {
-      return false;
-    }
-    if (isSkipped(log.id()) || replica.role() == null) {
-      return true;
-    }
-    try {
-      Compaction.Need need = log.compaction().passes().need(replica.highWatermark());
-      if (need == Compaction.Need.RECORDS) {
-        return true;
-      }
-      Candidate candidate = candidate(replica);
-      boolean isDone = need == Compaction.Need.NOTHING || need == Compaction.Need.TIME;
-      // A leader's cleaner that keeps failing must not stop those of its followers.
-      boolean isFree = isDone || quarantined.containsKey(log.id());
-      if (candidate != null && isFree && decides(replica.role())) {
-        due.add(candidate);
-      } else if (!isDone) {
-        marked.add(replica);
-      }
-      return candidate != null || need != Compaction.Need.NOTHING || changesWithTime(log);
-    } catch (IOException e) {
-      quarantine(log.id(), e);
-      return true;
-    }
-  }
-
-  /** A leader of an earlier release sends no marks, so its followers decide their own. */
-  private boolean decides(@Nullable PartitionReplica role) {
-    return role instanceof PartitionLeader leader
-        ? !leader.compaction().isHeld()
-        : role instanceof PartitionFollower follower
-            && follower.matchesLeader()
-            && !ClusterFeatures.supportsCompactionMarks(view.image(), follower.leaderId());
-  }
-
-  private static void decide(Candidate candidate) {
-    PartitionLog log = candidate.replica().log();
-    PartitionLeader leader = candidate.replica().leader();
-    if (leader == null) {
-      log.compaction().decide(candidate.section(), log.logEndOffset());
-    } else {
-      leader.compaction().decide(candidate.section());
+      chosen = work.replica().log();
+      proposal = queue.take(work);
+      startWhenSynced(work.replica(), 0);
     }
   }
 
@@ -261,70 +180,9 @@ public final class LogCleaner {
     }
   }
 
-  /** Adds the logs that may have changed since the previous check. */
-  private void collectChangedLogs() {
-    waiting.addAll(partitions.activeLogs().takeUncompacted());
-    for (PartitionLog log : partitions.activeLogs().all()) {
-      if (mayBeCompacted(log)) {
-        waiting.add(log);
-      }
-    }
-  }
-
-  /** A mark is applied even if the policy has changed since, or the replicas would differ. */
-  private static boolean mayBeCompacted(PartitionLog log) {
-    return (log.config().compact() && log.files().segmentCount() > 1)
-        || !log.manifest().loaded().compaction().isApplied(log.logStartOffset());
-  }
-
-  /**
-   * Whether a min or max compaction lag can make the log cleanable through the passage of time
-   * alone, without an append.
-   */
-  private static boolean changesWithTime(PartitionLog log) {
-    return log.config().minCompactionLagMs() > 0
-        || log.config().maxCompactionLagMs() < Long.MAX_VALUE;
-  }
-
   /** The number of log visits so far. */
   public long visits() {
-    return visits;
-  }
-
-  private static @Nullable Candidate candidate(HostedReplica replica) throws IOException {
-    PartitionLog log = replica.log();
-    DirtySection section =
-        log.config().compact() ? log.compaction().dirtySection(replica.highWatermark()) : null;
-    return section != null
-            && (section.overdue()
-                || section.cleanableRatio() > log.config().minCleanableDirtyRatio())
-        ? new Candidate(replica, section)
-        : null;
-  }
-
-  /**
-   * Whether the log must not be compacted now. A log that is moving to another log directory is
-   * skipped, since each pass could force the move to start over.
-   */
-  private boolean isSkipped(LogId id) {
-    return isQuarantined(id) || logs.moves().isMoving(id);
-  }
-
-  private boolean isQuarantined(LogId id) {
-    Quarantine quarantine = quarantined.get(id);
-    return quarantine != null && shard.clock().monotonicMs() < quarantine.untilMs();
-  }
-
-  private void quarantine(LogId id, Throwable cause) {
-    Quarantine before = quarantined.get(id);
-    int doublings = before == null ? 0 : Math.min(before.doublings() + 1, MAX_DOUBLINGS);
-    long backoffMs = FIRST_QUARANTINE_MS << doublings;
-    quarantined.put(id, new Quarantine(shard.clock().monotonicMs() + backoffMs, doublings));
-    LOG.warn(
-        "Cannot compact {}: {}. It keeps all records and is retried in {} s; other logs are not affected",
-        id,
-        cause.getMessage(),
-        backoffMs / 1000);
+    return queue.visits();
   }
 
   /** Starts the pass once the log has been rolled and flushed. */
@@ -338,7 +196,8 @@ public final class LogCleaner {
       return;
     }
     LogId id = replica.log().id();
-    Compaction passes = replica.log().compaction().passes();
+    Compaction passes =
+        replica.log().compaction().passes(proposal == null ? CompactionMark.NONE : proposal.mark());
     try {
       Compaction.Need need = passes.need(replica.highWatermark());
       switch (need) {
@@ -357,13 +216,14 @@ public final class LogCleaner {
         }
       }
     } catch (IOException e) {
-      quarantine(id, e);
+      queue.onFailed(replica.log(), e);
       scheduleNext(0);
     }
   }
 
   private boolean isCurrent(HostedReplica replica) {
     return replica.role() != null
+        && (proposal == null || proposal.isCurrent())
         && replica.log().failure() == null
         && replica.equals(partitions.replicaOf(replica.log()));
   }
@@ -391,7 +251,7 @@ public final class LogCleaner {
       abortChanged(log, cleaner); // retention has renamed a source segment
     } else {
       log.compaction().passes().repairIndex(cleaner);
-      quarantine(log.id(), failure);
+      queue.onFailed(log, failure);
       abortPass(cleaner, 0);
     }
   }
@@ -406,9 +266,35 @@ public final class LogCleaner {
     } else if (apply(replica, cleaner, progress)) {
       if (progress == Cleaner.Progress.DONE) {
         finish(replica, cleaner);
+      } else if (progress == Cleaner.Progress.SCANNED && proposal != null) {
+        decide(proposal, replica, cleaner, startMs, 0);
       } else {
         throttle(startMs, () -> step(replica, cleaner));
       }
+    }
+  }
+
+  /**
+   * Waits a little for a comparison or a proof of leadership, since the scan may have been long.
+   */
+  private void decide(
+      MarkProposal proposed, HostedReplica replica, Cleaner cleaner, long startMs, int polls) {
+    try {
+      if (!isCurrent(replica)
+          || polls > MAX_SYNC_POLLS
+          || !replica.log().compaction().passes().allows(cleaner)) {
+        abortChanged(replica.log(), cleaner);
+      } else if (queue.mayDecide(proposed.role())) {
+        proposed.decide();
+        proposal = null;
+        throttle(startMs, () -> step(replica, cleaner));
+      } else {
+        Runnable again = () -> decide(proposed, replica, cleaner, startMs, polls + 1);
+        timer = shard.timers().schedule(SYNC_POLL_MS, again);
+      }
+    } catch (IOException e) {
+      queue.onFailed(replica.log(), e);
+      abortPass(cleaner, 0);
     }
   }
 
@@ -418,7 +304,8 @@ public final class LogCleaner {
     try {
       return Failures.changeAndGet(
           () -> {
-            if (log.compaction().passes().onStep(cleaner, progress)) {
+            Compaction passes = log.compaction().passes();
+            if (passes.allows(cleaner) && passes.onStep(cleaner, progress)) {
               deleteRemovedFiles(replica);
               return true;
             }
@@ -427,7 +314,7 @@ public final class LogCleaner {
           },
           e -> log.status().failUnexpectedly("compaction", e));
     } catch (IOException e) {
-      quarantine(log.id(), e);
+      queue.onFailed(log, e);
       abortPass(cleaner, 0);
     }
     return false;
@@ -453,7 +340,7 @@ public final class LogCleaner {
 
   private void finish(HostedReplica replica, Cleaner cleaner) {
     PartitionLog log = replica.log();
-    quarantined.remove(log.id());
+    queue.onCompacted(log);
 
     LOG.info(
         "Compacted {} up to offset {}: {} bytes became {}",

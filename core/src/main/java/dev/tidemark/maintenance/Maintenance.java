@@ -11,7 +11,6 @@ import dev.tidemark.partition.Partitions;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
-import dev.tidemark.replica.ReplicaRetention;
 import dev.tidemark.replication.Replication;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,11 +38,11 @@ public final class Maintenance {
   private final Checkpoints checkpoints;
   private final long retentionIntervalMs;
   private final Replication replication;
+  private final OverdueRemovals overdue;
   private final ActiveLogs active;
   private final Visits steps;
   private Timers.@Nullable Timer nextCheckpoint; // null while one is being written
   private long visits;
-  private boolean isDiskFull; // known only without the lease
   private boolean stopped;
 
   public Maintenance(
@@ -51,7 +50,9 @@ public final class Maintenance {
       Partitions partitions,
       Checkpoints checkpoints,
       long retentionIntervalMs,
-      Replication replication) {
+      Replication replication,
+      OverdueRemovals overdue) {
+    this.overdue = overdue;
     this.shard = shard;
     this.steps = new Visits(shard);
     this.partitions = partitions;
@@ -103,12 +104,11 @@ public final class Maintenance {
     if (stopped) {
       return;
     }
-    isDiskFull = false;
-    if (!partitions.mayServe()) {
-      partitions.visitReplicas(replica -> isDiskFull |= replica.log().status().isOutOfSpace());
+    for (PartitionLog log : overdue.awaitingRetention()) {
+      active.activate(log);
     }
     forEachActive(
-        this::applyRetention,
+        new RetentionCheck(partitions, overdue)::visit,
         () -> shard.timers().schedule(retentionIntervalMs, this::applyRetention));
   }
 
@@ -134,17 +134,6 @@ public final class Maintenance {
     active.closeIdle();
     active.deactivateIdle();
     shard.timers().schedule(IDLE_INTERVAL_MS, this::closeIdleFiles);
-  }
-
-  private void applyRetention(PartitionReplica partition) {
-    if (stopped || partition.isStopped()) {
-      return;
-    }
-    // A leader without its lease may have outdated configs, but the controller may need the space.
-    ReplicaRetention.apply(partition, partitions.mayServe() || isDiskFull);
-    if (partition.log().rolls().isRolling()) {
-      partition.log().rolls().afterRoll(() -> applyRetention(partition));
-    }
   }
 
   private void checkIsr() {

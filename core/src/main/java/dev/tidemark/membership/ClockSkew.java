@@ -65,11 +65,11 @@ public final class ClockSkew {
     long skewMs = excessiveMs();
     if (skewMs != 0 && !isReported) {
       LOG.warn(
-          "The wall clock is {} s {} the other nodes', more than tidemark.clock.skew.max.ms allows. This broker deletes and expires nothing by time until the clocks are synchronized",
+          "The wall clock is {} s {} the other nodes', more than tidemark.clock.skew.max.ms allows. This broker deletes and expires by the earlier time until the clocks are synchronized",
           Math.abs(skewMs) / 1000,
           skewMs > 0 ? "ahead of" : "behind");
     } else if (skewMs == 0 && isReported) {
-      LOG.info("Deletion and expiry by time have resumed");
+      LOG.info("The wall clock agrees with the other nodes' again");
     }
     isReported = skewMs != 0;
   }
@@ -92,9 +92,18 @@ public final class ClockSkew {
 
       @Override
       public long expiryMs() {
+        if (!isChecked) {
+          return 0;
+        }
         long beforeMs = application.wallMs();
+        long aheadMs = Math.max(0, excessiveMs());
         // The clock may jump, or be corrected, between the check and either reading.
-        return isChecked && excessiveMs() == 0 ? Math.min(beforeMs, application.wallMs()) : 0;
+        return Math.min(beforeMs, application.wallMs()) - aheadMs;
+      }
+
+      @Override
+      public long clusterMs() {
+        return application.wallMs() - excessiveMs();
       }
 
       @Override

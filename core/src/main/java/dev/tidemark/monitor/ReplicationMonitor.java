@@ -125,7 +125,8 @@ public final class ReplicationMonitor {
         pages.get(0).usesRounds()
             ? new TreeSet<>(all(pages, ShardMonitor.Page::unconfirmed).toList())
             : null,
-        healing.get());
+        healing.get(),
+        all(pages, ShardMonitor.Page::overdue).toList());
   }
 
   private static <T> Stream<T> all(

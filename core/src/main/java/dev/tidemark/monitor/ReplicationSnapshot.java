@@ -3,6 +3,7 @@ package dev.tidemark.monitor;
 import dev.tidemark.group.GroupStatus;
 import dev.tidemark.healing.HealingStatus;
 import dev.tidemark.link.SyncStatus;
+import dev.tidemark.maintenance.OverdueRemoval;
 import dev.tidemark.repair.compare.ReplicaDifference;
 import dev.tidemark.repair.scrub.DamagedRange;
 import java.util.List;
@@ -27,11 +28,12 @@ import org.jspecify.annotations.Nullable;
  * @param differences the differences found between replicas of the partitions that the broker leads
  * @param failures for each shard, the first internal error from which it has not recovered
  * @param links the links whose topics and offsets this broker copies
- * @param clockSkewMs how far the wall clock is ahead of the other nodes', if that suspends deletion
- *     by time; otherwise 0
+ * @param clockSkewMs how far the wall clock is ahead of the other nodes', if that is more than
+ *     allowed; otherwise 0
  * @param unconfirmed the partitions, as {@code topic-index}, that the broker leads with neither a
  *     lease nor a recent replica round; null if it uses no rounds
  * @param healing null unless healing is enabled and this broker does it
+ * @param overdue the removals that have been due for longest
  */
 public record ReplicationSnapshot(
     int brokerId,
@@ -49,13 +51,15 @@ public record ReplicationSnapshot(
     long clockSkewMs,
     List<DiskTrend> disks,
     @Nullable SortedSet<String> unconfirmed,
-    @Nullable HealingStatus healing) {
+    @Nullable HealingStatus healing,
+    List<OverdueRemoval> overdue) {
 
   public ReplicationSnapshot {
     // Earlier releases do not send these fields.
     differences = Objects.requireNonNullElse(differences, List.of());
     failures = Objects.requireNonNullElse(failures, List.of());
     links = Objects.requireNonNullElse(links, List.of());
+    overdue = Objects.requireNonNullElse(overdue, List.of());
     disks = Objects.requireNonNullElse(disks, List.of());
   }
 
@@ -82,6 +86,7 @@ public record ReplicationSnapshot(
         clockSkewMs,
         disks,
         unconfirmed,
-        healing);
+        healing,
+        overdue);
   }
 }

@@ -5,6 +5,8 @@ import dev.tidemark.env.Timers;
 import dev.tidemark.link.Mirrors;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.common.LogId;
+import dev.tidemark.maintenance.OverdueRemoval;
+import dev.tidemark.maintenance.OverdueRemovals;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metrics.Latency;
 import dev.tidemark.metrics.MetricVisitor;
@@ -34,6 +36,9 @@ public final class ShardMonitor {
    */
   static final int PAGE_SIZE = 1_000;
 
+  /** A snapshot lists at most this many overdue removals per shard. */
+  private static final int MAX_OVERDUE = 20;
+
   static final Comparator<TopicPartition> ORDER =
       Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
@@ -47,6 +52,7 @@ public final class ShardMonitor {
   private final EventFailures failures = new EventFailures();
   private @Nullable Scrubber scrubber;
   private @Nullable ReplicaComparer comparer;
+  private @Nullable OverdueRemovals overdue;
   private @Nullable Mirrors mirrors;
 
   /** The shard's part of a {@link ReplicationSnapshot}. */
@@ -61,6 +67,7 @@ public final class ShardMonitor {
       List<ReplicationEvent> events,
       List<DamagedRange> damage,
       List<ReplicaDifference> differences,
+      List<OverdueRemoval> overdue,
       List<String> failures) {}
 
   public ShardMonitor(int brokerId, Shard shard, Share share, Partitions partitions) {
@@ -75,7 +82,12 @@ public final class ShardMonitor {
    * Records elections and ISR changes from now on; call it after old metadata has been replayed.
    */
   public void watch(
-      MetadataView view, Scrubber newScrubber, ReplicaComparer newComparer, Mirrors newMirrors) {
+      MetadataView view,
+      Scrubber newScrubber,
+      ReplicaComparer newComparer,
+      OverdueRemovals newOverdue,
+      Mirrors newMirrors) {
+    overdue = newOverdue;
     mirrors = newMirrors;
     comparer = newComparer;
     scrubber = newScrubber;
@@ -95,6 +107,9 @@ public final class ShardMonitor {
     }
     if (comparer != null) {
       comparer.visit(visitor);
+    }
+    if (overdue != null) {
+      overdue.visit(visitor);
     }
   }
 
@@ -147,6 +162,9 @@ public final class ShardMonitor {
         history.eventsSince(query.eventsSinceMs()),
         scrubber == null || query.after() != null ? List.of() : scrubber.damage(),
         comparer == null || query.after() != null ? List.of() : comparer.differences(),
+        overdue == null || query.after() != null
+            ? List.of()
+            : overdue.all().stream().limit(MAX_OVERDUE).toList(),
         failures.unrecovered());
   }
 

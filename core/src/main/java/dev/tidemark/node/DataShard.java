@@ -265,7 +265,7 @@ final class DataShard {
                         .verify(id, producerId, epoch, written, mode, result),
                 done,
                 ShardCalls::rethrow));
-    monitor.watch(view, storage().scrubber(), storage().comparer(), mirrors());
+    monitor.watch(view, storage().scrubber(), storage().comparer(), storage().overdue(), mirrors());
   }
 
   /**

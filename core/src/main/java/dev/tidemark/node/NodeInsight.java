@@ -2,6 +2,7 @@ package dev.tidemark.node;
 
 import dev.tidemark.link.MirrorStatus;
 import dev.tidemark.log.common.LogId;
+import dev.tidemark.maintenance.OverdueRemoval;
 import dev.tidemark.monitor.ReplicationMonitor;
 import dev.tidemark.repair.compare.ReplicaDifference;
 import dev.tidemark.replica.HostedReplica;
@@ -112,6 +113,14 @@ public final class NodeInsight {
     return data.all().stream()
         .filter(DataShard::isWired)
         .flatMap(shard -> shard.storage().comparer().differences().stream())
+        .toList();
+  }
+
+  /** What retention and compaction have left undone on this node. */
+  public List<OverdueRemoval> overdueRemovals() {
+    return data.all().stream()
+        .filter(DataShard::isWired)
+        .flatMap(shard -> shard.storage().overdue().all().stream())
         .toList();
   }
 

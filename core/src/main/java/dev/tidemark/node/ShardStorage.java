@@ -13,6 +13,7 @@ import dev.tidemark.maintenance.Checkpoints;
 import dev.tidemark.maintenance.CleanShutdown;
 import dev.tidemark.maintenance.LogCleaner;
 import dev.tidemark.maintenance.Maintenance;
+import dev.tidemark.maintenance.OverdueRemovals;
 import dev.tidemark.maintenance.SyncedTopics;
 import dev.tidemark.membership.LedPartitionCalls;
 import dev.tidemark.metadata.MetadataView;
@@ -51,6 +52,7 @@ final class ShardStorage {
   private final HostedLogs logs;
   private final Checkpoints checkpoints;
   private final Maintenance maintenance;
+  private final OverdueRemovals overdue;
   private final LogCleaner cleaner;
   private final Scrubber scrubber;
   private final ReplicaComparer comparer;
@@ -117,16 +119,15 @@ final class ShardStorage {
             config.get(SupportedConfigs.TIDEMARK_JOURNAL_BYTES),
             new DiskOwner());
     this.checkpoints = new Checkpoints(partitions, logs);
+    this.overdue = new OverdueRemovals(shard.clock(), partitions);
     this.maintenance =
         new Maintenance(
             shard.inApplicationTime(),
             partitions,
             checkpoints,
             config.logRetentionCheckIntervalMs(),
-            replication);
-    this.cleaner =
-        new LogCleaner(
-            shard, partitions, view, logs, node.cleanerPermit(), LogCleanerConfig.of(config));
+            replication,
+            overdue);
     Supplier<PeerChecks> peers =
         () -> new PeerChecks(nodeId, shard, view, dialer, config.cluster().interBrokerListener());
     this.scrubber =
@@ -139,6 +140,16 @@ final class ShardStorage {
             comparer.reads(),
             node.repairMemory(),
             config);
+    this.cleaner =
+        new LogCleaner(
+            shard,
+            partitions,
+            view,
+            logs,
+            node.cleanerPermit(),
+            overdue,
+            scrubber::suspect,
+            LogCleanerConfig.of(config));
     logs.setPatcher(new ClosedLogRepairs(shard, peers, node.repairMemory()));
     view.addListener(logs);
     view.addListener((delta, image) -> openIfCaughtUp());
@@ -156,6 +167,10 @@ final class ShardStorage {
 
   Scrubber scrubber() {
     return scrubber;
+  }
+
+  OverdueRemovals overdue() {
+    return overdue;
   }
 
   void onCleanerConfig(LogCleanerConfig changed) {

@@ -6,6 +6,7 @@ import dev.tidemark.log.common.LogId;
 import dev.tidemark.logdir.AssignedLog;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.replica.HostedReplica;
+import dev.tidemark.replica.LedEnd;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,7 @@ public final class ReplicaSlot {
   private volatile SlotState state;
   private volatile String offlineReason = "";
   private @Nullable HostedReplica replica;
+  private @Nullable LedEnd ledEnd;
   private @Nullable Failure failure;
   private @Nullable Damage damage;
   private @Nullable AssignedLog successor;
@@ -79,6 +81,11 @@ public final class ReplicaSlot {
   }
 
   /** Callable from any thread. */
+  /** How the replica that was last hosted here ended, if it was the leader. */
+  public @Nullable LedEnd ledEnd() {
+    return ledEnd;
+  }
+
   String offlineReason() {
     return offlineReason;
   }
@@ -182,7 +189,8 @@ public final class ReplicaSlot {
     }
     slots.beforeTransition(this);
     setDetails.run();
-    if (!next.isHosted() && next != SlotState.CLOSING) {
+    if (!next.isHosted() && next != SlotState.CLOSING && replica != null) {
+      ledEnd = replica.ledEnd();
       replica = null;
     }
     if (previous == SlotState.CLEARING && next.isOffline()) {

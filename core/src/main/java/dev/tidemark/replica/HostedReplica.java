@@ -35,6 +35,7 @@ public final class HostedReplica {
   private @Nullable PartitionReplica role;
   private @Nullable PartitionLeader leader;
   private @Nullable TopicStats stats;
+  private @Nullable LedEnd ledEnd;
   private long highWatermark;
   private long writtenHighWatermark = -1;
 
@@ -81,6 +82,11 @@ public final class HostedReplica {
    */
   public long highWatermark() {
     return role == null ? highWatermark : role.highWatermark();
+  }
+
+  /** Null unless the replica leads, or did so until its {@link #stop}. */
+  public @Nullable LedEnd ledEnd() {
+    return leader == null ? ledEnd : leader.ledEnd();
   }
 
   /** Whether the high watermark has changed since the previous call. */
@@ -237,6 +243,7 @@ public final class HostedReplica {
 
   /** Ends the role, as on shutdown or when the partition is deleted. The log stays open. */
   public void stop() {
+    ledEnd = ledEnd();
     try {
       endRole();
     } finally {

@@ -2,6 +2,7 @@ package dev.tidemark.replica;
 
 import dev.tidemark.log.CompactionMarks;
 import dev.tidemark.log.cleaner.DirtySection;
+import dev.tidemark.log.manifest.CompactionMark;
 import dev.tidemark.log.manifest.CompactionState;
 import dev.tidemark.replica.isr.FollowerFetch;
 import java.io.IOException;
@@ -12,10 +13,16 @@ import org.jspecify.annotations.Nullable;
  * higher one that they have from its predecessor. Stateless and created on demand.
  */
 public record LeaderCompaction(PartitionLeader leader) {
-  /** Raises the mark over a section that was computed in this event. */
-  public void decide(DirtySection section) {
-    marks().decide(section, leader.lowestFetchOffset());
-    leader.announceRemovals();
+  /** Returns a mark over a section that was computed in this event. */
+  public CompactionMark propose(DirtySection section) {
+    return marks().propose(section, leader.lowestFetchOffset());
+  }
+
+  /** Raises the mark, and sends it to the followers. */
+  public void decide(CompactionMark mark) throws IOException {
+    if (marks().adopt(mark)) {
+      leader.announceRemovals();
+    }
   }
 
   /** Whether the next mark must wait, because a comparison needs logs that hold still. */
@@ -39,8 +46,8 @@ public record LeaderCompaction(PartitionLeader leader) {
 
   void onFetch(FollowerFetch fetch) {
     try {
-      if (fetch.mark().horizon() > 0 && marks().adopt(fetch.mark())) {
-        leader.announceRemovals();
+      if (fetch.mark().horizon() > 0) {
+        decide(fetch.mark());
       }
     } catch (IOException e) {
       leader.log().status().failureLog().warn("Reading the manifest", e);

@@ -47,6 +47,10 @@ public final class PartitionLeader extends PartitionReplica {
   private LeaderMeters meters;
   private boolean keepsLaggards;
   private long epochStartOffset;
+
+  /** No client has seen a higher latest offset in an earlier epoch. */
+  private long seenEndOffset;
+
   private int minInSyncReplicas;
 
   /**
@@ -111,6 +115,7 @@ public final class PartitionLeader extends PartitionReplica {
       log().epochs().assignEpochStart(committed.leaderEpoch());
     }
     epochStartOffset = log().logEndOffset();
+    seenEndOffset = epochStartOffset;
     long epochStartMs = context().clock().monotonicMs();
     meters = new LeaderMeters(this, epochStartMs);
     isrState.transitionToEpoch(committed, epochStartMs);
@@ -135,7 +140,9 @@ public final class PartitionLeader extends PartitionReplica {
       return;
     }
     if (committed.leaderEpoch() > leaderEpoch()) {
+      LedEnd before = ledEnd();
       startEpoch(committed);
+      succeed(before);
       onIsrChanged();
       observers.onLeadershipChanged(this);
     } else if (isrState.onMetadata(committed, context().clock().monotonicMs())) {
@@ -643,11 +650,28 @@ public final class PartitionLeader extends PartitionReplica {
    * reaches the start of its epoch, it may be below an offset that clients have already seen.
    */
   public Errors checkLatestOffset() {
-    if (highWatermark() < epochStartOffset) {
+    if (highWatermark() < seenEndOffset) {
       Probe.END_NOT_KNOWN_YET.reached();
       return Errors.OFFSET_NOT_AVAILABLE;
     }
     return Errors.NONE;
+  }
+
+  /** Null while the latest offset is unknown, and on a mirror, whose log can be truncated. */
+  @Nullable LedEnd ledEnd() {
+    return highWatermark() < seenEndOffset || link().isMirror()
+        ? null
+        : new LedEnd(leaderEpoch(), highWatermark());
+  }
+
+  /**
+   * A leader that directly succeeds itself knows what clients have seen. It need not wait for a
+   * commit, which full disks would prevent.
+   */
+  public void succeed(@Nullable LedEnd before) {
+    if (before != null && before.leaderEpoch() + 1 == leaderEpoch() && !link().isMirror()) {
+      seenEndOffset = Math.min(seenEndOffset, before.highWatermark());
+    }
   }
 
   /**

@@ -20,7 +20,7 @@ class BatchReaderTest {
     fixture.append(log, 0, "x");
     int batchBytes = (int) log.sizeInBytes();
     fixture.append(log, 0, "y");
-    var source = new CleaningPlan.Source(0, batchBytes + BatchHeader.SIZE - 1, 2);
+    var source = new CleaningPlan.Source(0, 0, batchBytes + BatchHeader.SIZE - 1, 2);
     BatchReader reader = new BatchReader(1_000, null);
 
     try (LogFile file = fixture.dir().open(source.name(), OpenMode.READ)) {

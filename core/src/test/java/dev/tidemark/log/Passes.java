@@ -17,7 +17,7 @@ final class Passes {
   static boolean decide(PartitionLog log, long highWatermark) throws IOException {
     DirtySection section = log.compaction().dirtySection(highWatermark);
     if (section != null) {
-      log.compaction().decide(section, highWatermark);
+      log.compaction().adopt(log.compaction().propose(section, highWatermark));
     }
     Compaction.Need need = log.compaction().passes().need(highWatermark);
     return need != Compaction.Need.NOTHING && need != Compaction.Need.TIME;

@@ -10,10 +10,15 @@ public interface Clock {
   long wallMs();
 
   /**
-   * The wall time by which data may be deleted or expired. It is 0, so that nothing is old enough,
-   * while the wall clock is in doubt.
+   * The wall time by which data may be deleted or expired: the earlier of this node's and the
+   * cluster's, if they disagree. It is 0, so that nothing is old enough, until the latter is known.
    */
   default long expiryMs() {
+    return wallMs();
+  }
+
+  /** The likeliest wall time: the cluster's, if this node's disagrees. Never delete by it. */
+  default long clusterMs() {
     return wallMs();
   }
 

@@ -480,6 +480,7 @@ public final class Simulation {
     end.verifyProducers(topic -> expiresProducers() && !topic.equals(TOPIC));
     groups.verify(end);
     comparison.verify(end);
+    RemovalProgress.verify(cluster);
     checks.checkWholeLogs(true);
     if (link != null) {
       link.verify(end);

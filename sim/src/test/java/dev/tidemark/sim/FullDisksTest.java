@@ -143,6 +143,27 @@ class FullDisksTest {
     expireAndExpectWrites();
   }
 
+  @ParameterizedTest
+  @CsvSource({"30, -1, ''", "30, -1, flush.messages=1", "930, 1, ''"})
+  void aLeaderThatHasReopenedItsLogStillReportsTheLatestOffset(
+      String extraBatches, int acks, String config) {
+    fill(extraBatches, acks, config);
+
+    var leader = cluster.leader(1, "t");
+    assertThat(leader.highWatermark()).isLessThan(leader.epochStartOffset());
+    assertThat(leader.checkLatestOffset()).isEqualTo(Errors.NONE);
+    assertThat(brokers).allMatch(id -> cluster.highWatermark(id, "t") <= leader.highWatermark());
+  }
+
+  @Test
+  void anotherLeaderDoesNotReportALowerOffsetThanItsPredecessor() {
+    fill("210", -1, "");
+
+    var leader = cluster.leader(3, "t");
+    assertThat(leader.highWatermark()).isLessThan(cluster.highWatermark(1, "t"));
+    assertThat(leader.checkLatestOffset()).isEqualTo(Errors.OFFSET_NOT_AVAILABLE);
+  }
+
   @Test
   void aFullDiskAloneDeletesNothing() {
     fill("930", 1, "");

@@ -164,8 +164,8 @@ class LeaderCompactionTest {
   }
 
   @Test
-  void aFollowerAppliesTheMarkOfAPolicyThatWasRevertedDuringItsAbsence() throws IOException {
-    start(2, List.of(1, 2), "delete");
+  void aFollowerKeepsTheRecordsOfAPolicyThatWasRevertedDuringItsAbsence() throws IOException {
+    start(3, List.of(1, 2), "delete");
     put("first", "v");
     put(null, "keyless");
     putAndCompact("a");
@@ -174,11 +174,16 @@ class LeaderCompactionTest {
       cluster.configure(ConfigResource.Type.TOPIC, "t", "cleanup.policy", policy);
       cluster.runForMs(2_000);
     }
+
     rejoin(2);
-    cluster.runForMs(20_000);
+    cluster.reassign("t", THREE);
+    cluster.runForMs(40_000);
 
     assertThat(offsetsOf(1)).doesNotContain(1L);
-    assertEqualReplicas();
+    assertThat(offsetsOf(2)).contains(1L);
+    assertThat(cluster.isr("t")).hasSize(3);
+    assertThat(cluster.snapshot(1).differences()).isEmpty();
+    assertThat(cluster.role(3, "t").marks().copied().endOffset()).as("is confirmed").isZero();
   }
 
   @Test

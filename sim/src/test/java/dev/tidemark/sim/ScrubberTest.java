@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.env.Probe;
+import dev.tidemark.log.CompactionMarks;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.manifest.CompactionMark;
 import dev.tidemark.log.manifest.LogEdit;
@@ -558,11 +559,13 @@ class ScrubberTest {
     }
     cluster.broker(2).start();
     cluster.runForMs(10_000);
-    // As if the mark had arrived just before the link was cut.
-    CompactionMark mark = cluster.role(1, TOPIC).log().compaction().current().mark();
-    PartitionLog intact = cluster.role(2, TOPIC).log();
-    intact.manifest().apply(new LogEdit.RaiseMark(mark));
-    cluster.broker(2).onDataShard(() -> intact.compaction().wakeCleaner());
+    if (isCommitted) { // as if the mark had been decided just before the damage and the cut
+      CompactionMarks marks = cluster.role(1, TOPIC).log().compaction();
+      CompactionMark mark = marks.propose(marks.dirtySection(RECORDS), RECORDS);
+      PartitionLog intact = cluster.role(2, TOPIC).log();
+      intact.manifest().apply(new LogEdit.RaiseMark(mark));
+      cluster.broker(2).onDataShard(() -> intact.compaction().wakeCleaner());
+    }
     cluster.runForMs(10_000);
     cluster.heal();
     cluster.runForMs(40_000);

@@ -44,7 +44,7 @@ class WrongClockTest {
     for (int node : nodes) {
       cluster.broker(node).machine().clock().jumpWallMs(ms);
     }
-    cluster.runForMs(5_000);
+    cluster.runForMs(10_000); // until every clock has been read twice more
   }
 
   private SimpleRecord record(String key, @Nullable String value) {
@@ -97,6 +97,31 @@ class WrongClockTest {
 
     assertThat(replica(1).log().logStartOffset()).isZero();
     assertThat(replica(1).log().producers().count()).isOne();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {-660_000, EIGHT_DAYS_MS})
+  void aLeaderWithAWrongClockDeletesWhatHasExpiredByBothClocks(long errorMs) {
+    cluster.create("t", ALL);
+    write("a", "v");
+    commitOffset();
+    jump(errorMs, 1);
+    jump(EIGHT_DAYS_MS, 1, 2, 3, CONTROLLER);
+
+    assertThat(cluster.snapshot(1).clockSkewMs()).isNotZero();
+    assertThat(logStarts()).containsOnly(1L);
+    assertThat(GroupFailoverTest.committedOnceLoaded(cluster, 1)).isEqualTo(-1L);
+  }
+
+  @Test
+  void aLeaderWithASlowClockKeepsWhatHasNotExpiredByIt() {
+    cluster.create("t", ALL);
+    write("a", "v");
+    commitOffset();
+    jump(EIGHT_DAYS_MS, 2, 3, CONTROLLER);
+
+    assertThat(logStarts()).containsOnly(0L);
+    assertThat(GroupFailoverTest.committedOnceLoaded(cluster, 1)).isEqualTo(41L);
   }
 
   @Test

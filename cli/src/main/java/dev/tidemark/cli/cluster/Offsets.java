@@ -44,7 +44,7 @@ public final class Offsets {
     } catch (CommandException e) {
       throw isWithoutLeader(e)
           ? CommandException.failed(
-              "%s has no leader, or its leader does not respond; see '%s'"
+              "%s has no leader, or its leader does not respond or cannot commit; see '%s'"
                   .formatted(
                       partition, SuggestedCommand.of("topic describe", partition.topic(), "")),
               e.getCause())

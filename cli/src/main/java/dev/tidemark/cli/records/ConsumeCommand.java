@@ -141,7 +141,7 @@ public final class ConsumeCommand implements Callable<Integer> {
               .formatted(group));
     } catch (TimeoutException e) {
       throw CommandException.failed(
-          "reading %s failed: a partition has no leader, or its leader does not respond (%s); see 'tidemark doctor'"
+          "reading %s failed: a partition has no leader, or its leader does not respond or cannot commit (%s); see 'tidemark doctor'"
               .formatted(topic, FailureText.clause(e)));
     } catch (KafkaException e) {
       throw CommandException.failed("reading " + topic + " failed: " + FailureText.of(e), e);
@@ -341,8 +341,7 @@ public final class ConsumeCommand implements Callable<Integer> {
 
   private void printAll(KafkaConsumer<byte[], byte[]> consumer, OutputStream out, WaitNotice notice)
       throws IOException, CommandException {
-    EndOffsets ends =
-        exitAtEnd ? new EndOffsets(consumer, consumer.endOffsets(consumer.assignment())) : null;
+    EndOffsets ends = exitAtEnd ? EndOffsets.ofAssignment(consumer) : null;
     SkippedOffsets skipped = new SkippedOffsets(consumer);
     long printed = 0;
     IdleTimeout idle = new IdleTimeout(timeoutMs);

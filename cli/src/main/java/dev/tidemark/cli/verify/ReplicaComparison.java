@@ -2,6 +2,7 @@ package dev.tidemark.cli.verify;
 
 import dev.tidemark.cli.verify.PartitionVerdict.Problem;
 import dev.tidemark.cli.verify.PartitionVerdict.Status;
+import dev.tidemark.log.check.BatchSource;
 import dev.tidemark.log.check.Damage;
 import dev.tidemark.log.check.RangeCheck;
 import dev.tidemark.repair.compare.ReplicaDifference;
@@ -49,6 +50,10 @@ public final class ReplicaComparison {
   private final long startOffset;
   private final long endOffset;
   private boolean hasBoundsChanged;
+
+  /** The highest compaction mark of a topic whose policy was reverted. */
+  private long markedEndOffset;
+
   private long comparedOffsets;
   private long compactedOffsets;
   private long bytesRead;
@@ -159,7 +164,7 @@ public final class ReplicaComparison {
       return to;
     }
     long compactedTo = sums.values().stream().mapToLong(Sum::compactedEndOffset).max().orElse(-1);
-    if (isCompacted && compactedTo > from) {
+    if ((isCompacted || compactedTo <= markedEndOffset) && compactedTo > from) {
       compactedOffsets += compactedTo - from;
       return compactedTo;
     }
@@ -201,6 +206,10 @@ public final class ReplicaComparison {
         replicas.computeIfPresent(brokerId, (id, old) -> narrow(old, check));
         hasBoundsChanged = true;
         return sum;
+      }
+      BatchSource source = check.source();
+      if (source != null) {
+        markedEndOffset = Math.max(markedEndOffset, source.compaction().mark().compactedBelow());
       }
       Damage damage = check.damage();
       if (damage != null) {

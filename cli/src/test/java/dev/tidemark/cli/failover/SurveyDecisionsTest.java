@@ -79,7 +79,8 @@ class SurveyDecisionsTest {
                 0,
                 List.of(),
                 null,
-                null)));
+                null,
+                List.of())));
   }
 
   private Survey survey(int leader, List<Integer> isr) {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.tidemark.cli.LocalNodes;
 import dev.tidemark.healing.HealingStatus;
 import dev.tidemark.logdir.WaitingCopy;
+import dev.tidemark.maintenance.OverdueRemoval;
 import dev.tidemark.monitor.CommitLatency;
 import dev.tidemark.monitor.LeaderSummary;
 import dev.tidemark.monitor.ReplicaStatus;
@@ -102,8 +103,10 @@ class InspectionCommandsTest {
     report("clockSkewMs", 3_600_000);
     report("failures", List.of("a bug"));
     report("serving", false);
+    report("overdue", List.of(new OverdueRemoval("orders", 0, true, 7_200_000, "FAILURE")));
     report("healing", new HealingStatus(HealingStatus.BLOCKED, "", List.of("no space"), List.of()));
     assertThat(remedies.follow("clock-skew", "doctor").out()).contains("Brokers: 2.");
+    remedies.follow("removal-overdue", "log-dirs").requireSuccess();
     remedies.follow("internal-error", "failover").requireSuccess();
     remedies.follow("lease-expired", "quorum").requireSuccess();
     remedies.follow("healing-blocked", "healing").requireSuccess();

@@ -1,9 +1,9 @@
 package dev.tidemark.controller.liveness;
 
-import java.util.Collection;
-import java.util.List;
 import dev.tidemark.env.Clock;
 import dev.tidemark.protocol.field.PrivateField;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;

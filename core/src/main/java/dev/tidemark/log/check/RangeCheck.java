@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  *     checksums of adjacent ranges can be added
  * @param compactedEndOffset the offset after the last missing or rewritten record, or -1
  * @param batches the valid batches, if they were requested
- * @param source comes with requested batches, except from release 0.2.0 and earlier
+ * @param source comes with requested batches, except from release 0.2.0 and earlier, and with a
+ *     range below the compaction mark of a topic that is no longer compacted
  */
 // Never compared, and a byte array can be serialized as JSON.
 @SuppressWarnings("ArrayRecordComponent")

@@ -30,6 +30,7 @@ public final class Cleaner {
   private final CleanedTransactions transactions;
   private final Deque<List<CleaningPlan.Source>> groups = new ArrayDeque<>();
   private long bytesWritten;
+  private @Nullable SourceCheck check;
   private boolean scanned;
   private boolean finished;
   private @Nullable SegmentRewrite rewrite;
@@ -60,6 +61,8 @@ public final class Cleaner {
   public enum Progress {
     /** More steps must follow. */
     MORE,
+    /** The sources were read without damage. The mark must be decided before the next step. */
+    SCANNED,
     /** The next segment lacks tombstones or markers, which the manifest must show first. */
     PURGED,
     /** A segment is ready to be swapped in, and more steps must follow. */
@@ -84,13 +87,10 @@ public final class Cleaner {
       return Progress.SEGMENT_READY;
     }
     if (!scanned) {
-      scanned = !scan.step(maxBytes);
-      if (scanned) {
-        manifest.commit(); // the mark
-
-        groupSegments();
-      }
-      return Progress.MORE;
+      return scan(maxBytes);
+    }
+    if (rewrite == null) {
+      manifest.commit(); // the mark and the log start offset
     }
     SegmentRewrite current = finished ? null : rewrite;
     if (current == null) {
@@ -116,6 +116,35 @@ public final class Cleaner {
     bytesWritten += written.summary().size();
     finished = true;
     return current.purge().removedEndOffset() > 0 ? Progress.PURGED : Progress.SEGMENT_READY;
+  }
+
+  private Progress scan(int maxBytes) throws IOException {
+    if (check == null) {
+      if (scan.step(maxBytes)) {
+        return Progress.MORE;
+      }
+      check =
+          new SourceCheck(
+              plan.dir(),
+              plan.sources().stream()
+                  .filter(one -> plan.checksSources() && !isScanned(one))
+                  .toList(),
+              reader);
+    }
+    if (check.step(maxBytes)) {
+      return Progress.MORE;
+    }
+    scanned = true;
+    groupSegments();
+    return Progress.SCANNED;
+  }
+
+  private boolean isScanned(CleaningPlan.Source source) {
+    return plan.firstDirtyOffset() < source.endOffset() && source.endOffset() <= scan.endOffset();
+  }
+
+  public CleaningPlan plan() {
+    return plan;
   }
 
   /** Groups adjacent segments that fit into one. */

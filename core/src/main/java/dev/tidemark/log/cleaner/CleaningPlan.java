@@ -18,13 +18,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param purgedBelow the pass removes the tombstones below it
  * @param sources the segments that start below the mark
- * @param aborted the aborted transactions of the whole log, sorted by first offset
+ * @param aborted the aborted transactions from the log start offset on, sorted by first offset
  * @param lastBatches each producer's last batch, by producer id
  * @param truncations how often the log has been truncated. Segment sizes alone do not reveal a
  *     truncation, since a segment may grow back to the same size
  * @param expiryMs delete horizons up to this time have passed
  * @param rules validates leader epochs; null if there is no other replica from which to repair a
  *     damaged header
+ * @param checksSources whether to read all sources before the mark is decided. Once other replicas
+ *     have applied it, they may lack the batches that would repair damage here
  */
 public record CleaningPlan(
     LogId id,
@@ -40,7 +42,8 @@ public record CleaningPlan(
     long nowMs,
     long expiryMs,
     LeaderEpochs epochs,
-    @Nullable StoredBatchRules rules) {
+    @Nullable StoredBatchRules rules,
+    boolean checksSources) {
 
   long endOffset() {
     return before.mark().compactedBelow();
@@ -54,8 +57,8 @@ public record CleaningPlan(
         .toList();
   }
 
-  /** A segment to compact. */
-  public record Source(long baseOffset, int size, long endOffset) {
+  /** A segment to compact. Its batches before {@code startPosition} are dropped unread. */
+  public record Source(long baseOffset, int startPosition, int size, long endOffset) {
     public String name() {
       return FileNames.of(baseOffset, FileNames.LOG);
     }

@@ -5,8 +5,8 @@ package dev.tidemark.log.cleaner;
  * to the last stable offset, without the active segment and those younger than
  * min.compaction.lag.ms.
  *
- * @param cleanBytes the size of the segments below the section
- * @param dirtyBytes the size of the section's segments
+ * @param cleanBytes the size of the batches below the section
+ * @param dirtyBytes the size of the section's batches
  * @param overdue whether the section has a record older than max.compaction.lag.ms
  * @param highWatermark the high watermark when the section was computed. A pass may act on any
  *     record or transaction marker below it

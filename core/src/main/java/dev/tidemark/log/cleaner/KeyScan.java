@@ -45,6 +45,7 @@ final class KeyScan {
     int remaining = maxBytes;
     while (remaining > 0 && source < plan.sources().size()) {
       CleaningPlan.Source from = plan.sources().get(source);
+      position = Math.max(position, from.startPosition());
       if (from.endOffset() <= plan.firstDirtyOffset() || position >= from.size()) {
         endOffset = Math.min(plan.endOffset(), Math.max(endOffset, from.endOffset()));
         source++;

@@ -80,6 +80,7 @@ final class SegmentRewrite implements BatchFilter.Rules {
     int remaining = maxBytes;
     while (remaining > 0 && source < sources.size()) {
       CleaningPlan.Source from = sources.get(source);
+      position = Math.max(position, from.startPosition());
       if (position >= from.size()) {
         source++;
         position = 0;

@@ -58,6 +58,11 @@ public record CompactionState(
     return withUnmarked(Long.MAX_VALUE).equals(other.withUnmarked(Long.MAX_VALUE));
   }
 
+  /** This state once the mark has been raised to include {@code other}. */
+  public CompactionState raisedTo(CompactionMark other) {
+    return withMark(mark.max(other));
+  }
+
   CompactionState withMark(CompactionMark next) {
     return new CompactionState(next, cleanBelow, purgedBelow, spentBelow, unmarkedBelow);
   }

@@ -60,7 +60,7 @@ public sealed interface LogEdit {
   record RaiseMark(CompactionMark mark) implements LogEdit {
     @Override
     public ReplicaManifest applyTo(ReplicaManifest old) {
-      return old.withCompaction(old.compaction().withMark(old.compaction().mark().max(mark)));
+      return old.withCompaction(old.compaction().raisedTo(mark));
     }
   }
 

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Segment {
   static final long UNKNOWN = Long.MIN_VALUE;
+  private static final long MAX_AHEAD_MS = 86_400_000;
   private static final long GOLDEN = 0x9E3779B97F4A7C15L;
   private static final List<String> DELETION_ORDER =
       List.of(FileNames.LOG, FileNames.OFFSET_INDEX, FileNames.TIME_INDEX, FileNames.TXN_INDEX);
@@ -36,6 +37,7 @@ public final class Segment {
   private long maxTimestampMs = UNKNOWN;
   private long offsetOfMaxTimestamp;
   private long firstTimestampMs = UNKNOWN;
+  private @Nullable SegmentSuffix suffix;
   private @Nullable LogFile file;
   private @Nullable LogFile keptFile; // idle, but open: see keepOpenUntilSynced
   private boolean keepsFile;
@@ -302,6 +304,22 @@ public final class Segment {
     return firstTimestampMs() >= 0 ? firstTimestampMs() : createdMs;
   }
 
+  /** The part of a sealed segment from {@code offset} on. Repeating a call reads no file. */
+  public SegmentSuffix from(long offset) throws IOException {
+    if (suffix == null || suffix.offset() != offset) {
+      suffix = SegmentSuffix.of(this, offset);
+    }
+    return suffix;
+  }
+
+  /**
+   * The time from which a record with this timestamp ages. A timestamp that is more than a day
+   * ahead is a producer's mistake, and gives way to the file's modification time.
+   */
+  public long agesFromMs(long timestampMs, long nowMs) throws IOException {
+    return timestampMs - MAX_AHEAD_MS > nowMs ? dir.lastModifiedMs(name()) : timestampMs;
+  }
+
   /** Completes the indexes after the last append. */
   public void seal() throws IOException {
     timeIndex().append(maxTimestampMs(), offsetOfMaxTimestamp());
@@ -367,7 +385,7 @@ public final class Segment {
     return offsetIndex().contains(cursor.header().lastOffset(), position) ? cursor : null;
   }
 
-  private BatchScanner shortScan(int position) throws IOException {
+  BatchScanner shortScan(int position) throws IOException {
     return new BatchScanner(file(), position, size, BatchScanner.SHORT_SCAN_BYTES);
   }
 
@@ -507,6 +525,7 @@ public final class Segment {
     timeIndex().truncate(offset);
 
     size = position;
+    suffix = null;
     sealed = false;
     if (position == 0) {
       clearIndexes();

@@ -246,6 +246,11 @@ public final class HostedLogs implements MetadataListener {
       journal.attach(log);
     }
     HostedReplica replica = roles.createReplica(log, knownHighWatermark, context);
+    ReplicaSlot slot = partitions.slots().of(log.id());
+    PartitionLeader leader = replica.leader();
+    if (leader != null && slot.id().equals(log.id())) {
+      leader.succeed(slot.ledEnd());
+    }
     partitions.host(replica);
     return replica;
   }

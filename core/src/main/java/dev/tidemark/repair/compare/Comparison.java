@@ -37,8 +37,8 @@ final class Comparison {
   sealed interface Outcome {}
 
   /**
-   * The logs match from {@code startOffset} on. Lower offsets were not requested, or one log has
-   * deleted them.
+   * The logs match from {@code startOffset} on. Lower offsets were not requested, one log has
+   * deleted them, or their compaction was canceled.
    *
    * @param isComplete false if some compacted records could not be compared yet
    */
@@ -158,6 +158,13 @@ final class Comparison {
         (own, reply) -> {
           if (own.firstDifference(reply.digest()) < 0) {
             cursor = from;
+            nextWindow();
+          } else if (!isKnownToDiffer
+              && !leader.log().config().compact()
+              && from < compactedBelow
+              && (own.isRewritten() || reply.digest().isRewritten())) {
+            // The mark was canceled, so waiting would not make the records below it comparable.
+            startOffset = compactedBelow;
             nextWindow();
           } else if (!isKnownToDiffer
               && (own.isRewritten()

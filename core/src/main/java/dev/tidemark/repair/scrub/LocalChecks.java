@@ -55,10 +55,14 @@ final class LocalChecks {
     long endOffset =
         query.isCommittedOnly() ? Math.min(query.endOffset(), highWatermark) : query.endOffset();
     RangeScan scan = log.scrubbing().plan(query.startOffset(), endOffset, highWatermark);
-    BatchSource source = query.withBatches() ? log.scrubbing().source() : null;
+    // Under a reverted policy, only the mark tells compaction from lost records.
+    boolean wasCompacted =
+        !log.config().compact()
+            && log.manifest().loaded().compaction().mark().compactedBelow() > query.startOffset();
+    BatchSource source = query.withBatches() || wasCompacted ? log.scrubbing().source() : null;
     background.run(
         QUEUE,
-        () -> source == null ? scan.run(false) : scan.run(true).withSource(source),
+        () -> source == null ? scan.run(false) : scan.run(query.withBatches()).withSource(source),
         Reply.<RangeCheck>of(
                 check -> callback.accept(new Scanned(log, scan, check, background)),
                 failure -> {

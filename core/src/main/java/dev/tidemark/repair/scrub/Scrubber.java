@@ -3,6 +3,7 @@ package dev.tidemark.repair.scrub;
 import dev.tidemark.config.ConfigValues;
 import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.env.Shard;
+import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.check.Damage;
 import dev.tidemark.log.check.RangeCheck;
 import dev.tidemark.log.check.ReadBudget;
@@ -152,6 +153,11 @@ public final class Scrubber {
       suspects.add(new Range(id, 0, offset));
       wake();
     }
+  }
+
+  /** Scans a log that is damaged somewhere, without waiting for the next pass. */
+  public void suspect(PartitionLog log) {
+    suspect(log.id(), log.logEndOffset());
   }
 
   private void startPass() {

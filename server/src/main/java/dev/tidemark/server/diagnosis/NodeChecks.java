@@ -53,6 +53,7 @@ final class NodeChecks {
         checkFailures(report, subject, found);
         checkLease(survey, report, subject, found, risks);
         DiskChecks.run(survey, report, found, risks);
+        RemovalChecks.run(report, risks);
         checkClock(report, subject, risks);
       }
     }
@@ -251,7 +252,7 @@ final class NodeChecks {
               Severity.WARNING,
               "clock-skew",
               subject,
-              "Its clock is %s %s the other nodes', so it deletes and expires nothing by time. The partitions that it leads keep growing."
+              "Its clock is %s %s the other nodes'. It deletes and expires by the earlier of the two."
                   .formatted(
                       Phrases.duration(Math.abs(skewMs) / 1000),
                       skewMs > 0 ? "ahead of" : "behind"),

@@ -2,6 +2,7 @@ package dev.tidemark.server.diagnosis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.maintenance.OverdueRemoval;
 import dev.tidemark.monitor.CommitLatency;
 import dev.tidemark.monitor.DiskTrend;
 import dev.tidemark.monitor.LeaderSummary;
@@ -28,6 +29,7 @@ class DiskAndClockChecksTest {
   private long clockSkewMs;
   private String policy = "delete";
   private long closedMb;
+  private List<OverdueRemoval> overdue = List.of();
 
   /** A volume of 1,000 MB with one partition. */
   private List<Observation> check(long freeMb, long partitionMb) {
@@ -62,7 +64,8 @@ class DiskAndClockChecksTest {
             clockSkewMs,
             List.of(trend),
             null,
-            null);
+            null,
+            overdue);
     Survey survey =
         new Survey(
             true,
@@ -130,6 +133,24 @@ class DiskAndClockChecksTest {
     clockSkewMs = 8 * 86_400_000L - 20;
 
     assertThat(finding(900, 1).toString()).contains("clock-skew", "broker 1", "8 days ahead");
+  }
+
+  @Test
+  void aRemovalIsReportedWithItsCauseOnceItIsAnHourOverdue() {
+    overdue = List.of(new OverdueRemoval("orders", 3, true, 3_599_000, "CLEANER_DISABLED"));
+    assertThat(check(900, 1)).isEmpty();
+
+    overdue = List.of(new OverdueRemoval("orders", 3, true, 18_000_000, "CLEANER_DISABLED"));
+    assertThat(finding(900, 1).toString())
+        .contains("removal-overdue", "Compaction of orders-3", "for 5 h", "log.cleaner.enable");
+    assertThat(check(900, 1).get(0).seenWith(any -> false).finding().toString())
+        .doesNotContain("orders");
+  }
+
+  @Test
+  void anObstacleOfALaterReleaseIsReportedAsAFailure() {
+    overdue = List.of(new OverdueRemoval("orders", 3, false, 18_000_000, "NEW"));
+    assertThat(finding(900, 1).problem()).contains("Retention of orders-3", "failing");
   }
 
   @Test

@@ -50,6 +50,7 @@ public final class MirrorReports {
         0,
         List.of(),
         null,
-        null);
+        null,
+        List.of());
   }
 }

@@ -401,7 +401,9 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
   public void afterData(ClusterNode node) {
     NodeInsight insight = node.insight();
     if (insight != null) {
-      if (!node.machine().clock().isFarAhead()) { // such a clock excuses no deletion
+      if (node.machine().clock().isFarAhead()) { // such a clock excuses no deletion
+        clocks.onBrokerFarAhead(violations.nowMs());
+      } else {
         clocks.observe(node.machine().clock().wallMs(), violations.nowMs());
       }
       trackerOf(node).check(insight);
@@ -412,6 +414,9 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
   @Override
   @SuppressWarnings("ReferenceEquality") // a node keeps its image object until a batch commits
   public void afterControl(ClusterNode node) {
+    if (!node.isBroker() && !node.machine().clock().isFarAhead()) {
+      clocks.observeVoter(node.machine().clock().wallMs(), violations.nowMs());
+    }
     NodeInsight insight = node.insight();
     if (insight != null && lastImages.put(node.id(), insight.committed()) != insight.committed()) {
       metadata.onImage(insight.committed());

@@ -337,6 +337,11 @@ final class CommittedLog {
             || (newest.offset() == record.offset() && record.value() == null && hasExpired));
   }
 
+  /** The latest time that a clock which is not far ahead may show now. */
+  long latestTrustedWallMs() {
+    return clocks.latestWallMs(violations.nowMs());
+  }
+
   /** Whether some broker may see the batch as older than {@code delete.retention.ms}. */
   boolean hasExpired(CommittedBatch one) {
     return violations.nowMs() - one.committedAtMs + clocks.ms() >= deleteRetentionMs;

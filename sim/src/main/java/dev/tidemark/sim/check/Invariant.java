@@ -11,6 +11,10 @@ public enum Invariant {
   EPOCH_STARTS,
   /** A replica has no record that its manifest says was compacted away or purged. */
   COMPACTION_MARK,
+  /** A replica whose topic is no longer compacted ends no pass. */
+  COMPACTION_POLICY,
+  /** Once the faults have ended, retention and compaction do what is due. */
+  REMOVAL_OVERDUE,
 
   /** An {@code acks=all} response names the offset at which its batch is committed. */
   ACKNOWLEDGED_IS_COMMITTED,

@@ -33,6 +33,9 @@ final class ReplicaContents {
   private long logStartOffset;
   private long syncsFromOffset;
 
+  /** How far the log was clean at the last check, if it had records and was not to be compacted. */
+  private long keptFromOffset = Long.MAX_VALUE;
+
   ReplicaContents(ClusterNode node, PartitionLog log, CommittedLog model, Violations violations) {
     this.node = node;
     this.log = log;
@@ -294,11 +297,24 @@ final class ReplicaContents {
     logStartOffset = start;
   }
 
+  /** Checks that no pass ends under a policy without compaction. */
+  void checkPolicy() {
+    long cleanBelow = log.manifest().loaded().compaction().cleanBelow();
+    boolean keepsAll = !log.config().compact() && log.sizeInBytes() > 0;
+    if (keepsAll && cleanBelow > keptFromOffset) {
+      violations.add(
+          Invariant.COMPACTION_POLICY,
+          "%s was compacted up to %d, although its policy is delete".formatted(name(), cleanBelow));
+    }
+    keptFromOffset = keepsAll ? cleanBelow : Long.MAX_VALUE;
+  }
+
   private boolean isCoveredByRetention(long start, long end) {
     LogConfig config = log.config();
     boolean isFull = config.retentionBytes() >= 0 && log.sizeInBytes() >= config.retentionBytes();
     NodeClock clock = node.machine().clock();
-    long nowMs = clock.isFarAhead() ? 0 : clock.wallMs();
+    // A clock that is far ahead excuses nothing beyond what the other brokers' clocks do.
+    long nowMs = clock.isFarAhead() ? model.latestTrustedWallMs() : clock.wallMs();
     Predicate<DecodedRecord> isExpired =
         record -> config.retentionMs() >= 0 && nowMs - record.timestamp() > config.retentionMs();
     return model.between(start, end).stream()

@@ -109,6 +109,7 @@ final class ReplicaTracker {
               .formatted(log.id(), nodeId, leaderEpoch, log.epochs().latestEpoch()));
     }
     contents.checkLogStart();
+    contents.checkPolicy();
     if (end != endOffset) {
       endBeforeTruncation = Math.max(end, endOffset);
     }

@@ -30,6 +30,9 @@ final class FaultLane {
   private static final int MAX_JUMP_MS = 600_000;
   private static final int FAR_JUMP_MS = 8 * 86_400_000;
 
+  /** Further behind than {@code tidemark.clock.skew.max.ms} allows. */
+  private static final int SLOW_MS = -630_000;
+
   private final FaultMix mix;
   private final FaultContext context;
   private final Map<FaultKind, FaultShape> shapes;
@@ -361,7 +364,9 @@ final class FaultLane {
         jumpMs % 2 == 0
             && context.cluster.all().size() > 2
             && context.cluster.all().stream().noneMatch(one -> one.machine().clock().isFarAhead());
-    node.machine().clock().setWallOffsetMs(isFar ? FAR_JUMP_MS : jumpMs);
+    node.machine()
+        .clock()
+        .setWallOffsetMs(isFar ? FAR_JUMP_MS : jumpMs % 4 == -1 ? SLOW_MS : jumpMs);
     pause();
   }
 }

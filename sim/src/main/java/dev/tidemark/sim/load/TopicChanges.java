@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 public final class TopicChanges {
   private static final int MAX_PAUSE_MS = 4_000;
   private static final int MAX_CANCEL_MS = 500;
+  private static final int MAX_REVERT_MS = 1_500;
+  private static final int PERCENT_REVERTED = 35;
   private static final int MAX_KEPT_OFFSETS = 60;
   private static final int REPLICAS = 3;
   private static final int PERCENT_TWO_REPLICAS = 40;
@@ -72,10 +74,7 @@ public final class TopicChanges {
       case REASSIGN -> reassign(client.pick(partitions));
       case DELETE_RECORDS -> deleteRecords(client.pick(partitions));
       case CANCEL_REASSIGNMENT -> reassignAndCancel(client.pick(partitions));
-      case CLEANUP_POLICY ->
-          alter(
-              TopicConfig.CLEANUP_POLICY_CONFIG,
-              client.pick(List.of("compact", "delete", "compact,delete")));
+      case CLEANUP_POLICY -> changePolicy();
       case COMMIT_RULE -> alter(CommitConfig.SLACK, client.pick(List.of("0", "1")));
       case MIN_ISR ->
           alter(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, client.pick(List.of("2", "2", "3")));
@@ -83,6 +82,17 @@ public final class TopicChanges {
           alter(TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG, randomness.chance(50) ? "1" : null);
     }
     scheduleNext();
+  }
+
+  /** Some changes are reverted so soon that only a part of the replicas has compacted. */
+  private void changePolicy() {
+    String policy = client.pick(List.of("compact", "delete", "compact,delete"));
+    alter(TopicConfig.CLEANUP_POLICY_CONFIG, policy);
+    if (!policy.equals("delete") && randomness.chance(PERCENT_REVERTED)) {
+      client.after(
+          randomness.nextInt(MAX_REVERT_MS),
+          () -> alter(TopicConfig.CLEANUP_POLICY_CONFIG, "delete"));
+    }
   }
 
   private void reassign(int partition) {
