@@ -6,7 +6,7 @@ import org.apache.kafka.common.utils.Time;
 /** Adapts a shard's clock to Kafka's {@link Time}. Sleeping is not supported. */
 public record ShardTime(Clock clock) implements Time {
   /** Thread-local, because Kafka's coordinator has one clock for timestamps and for expiry. */
-  private static final ThreadLocal<Boolean> IS_EXPIRING = ThreadLocal.withInitial(() -> false);
+  private static final ThreadLocal<Boolean> IS_EXPIRING = new ThreadLocal<>();
 
   /** Runs {@code work} with {@link Clock#expiryMs} in place of the wall time. */
   static void whileExpiring(Runnable work) {
@@ -20,7 +20,7 @@ public record ShardTime(Clock clock) implements Time {
 
   @Override
   public long milliseconds() {
-    return IS_EXPIRING.get() ? clock.expiryMs() : clock.wallMs();
+    return IS_EXPIRING.get() != null ? clock.expiryMs() : clock.wallMs();
   }
 
   @Override

@@ -9,6 +9,7 @@ import dev.tidemark.log.cleaner.CleanerBounds;
 import dev.tidemark.log.common.AbortedTxn;
 import dev.tidemark.log.common.AppendOrigin;
 import dev.tidemark.log.common.CorruptLogException;
+import dev.tidemark.log.file.FileNames;
 import dev.tidemark.log.producer.ProducerSnapshots;
 import dev.tidemark.log.segment.Segment;
 import dev.tidemark.protocol.batch.BatchHeader;
@@ -426,6 +427,30 @@ class LogCompactionTest {
   }
 
   @Test
+  void aPassDropsDeletedBatchesAndKeepsTheOutcomesOfTransactionsAcrossTheLogStart()
+      throws Exception {
+    inTransaction(1, 0, "a", "deleted");
+    end(1, false);
+    inTransaction(2, 0, "b", "deleted");
+    inTransaction(2, 1, "b", "aborted");
+    inTransaction(1, 1, "b", "committed");
+    end(1, true);
+    inTransaction(2, 2, "b", "aborted");
+    end(2, false);
+    log.retention().advanceLogStartOffset(3, log.logEndOffset());
+
+    assertThat(compact()).isTrue();
+    log.close(false);
+    log = fixture.open();
+
+    assertThat(log.logStartOffset()).isEqualTo(3);
+    assertThat(records()).containsExactly("4 b=committed", "5 marker", "7 marker");
+    assertThat(fixture.dir().readAll(FileNames.of(0, FileNames.LOG)))
+        .asString(StandardCharsets.ISO_8859_1)
+        .doesNotContain("deleted");
+  }
+
+  @Test
   void aSegmentDeletedDuringCompactionIsNotRestored() throws Exception {
     append("a", "1");
     log.rolls().roll();
@@ -434,6 +459,7 @@ class LogCompactionTest {
     log.syncs().flushAndWait();
     Cleaner cleaner = Passes.start(log);
     log.retention().advanceLogStartOffset(1, 2);
+    assertThat(cleaner.step(1 << 20)).isEqualTo(Cleaner.Progress.SCANNED);
     Cleaner.Progress now = cleaner.step(1 << 20);
     while (now == Cleaner.Progress.MORE) {
       now = cleaner.step(1 << 20);
@@ -510,7 +536,7 @@ class LogCompactionTest {
     log.rolls().roll();
     log.syncs().flushAndWait();
     Cleaner cleaner = Passes.start(log);
-    while (cleaner.step(1 << 20) == Cleaner.Progress.MORE) {
+    while (cleaner.step(1 << 20) != Cleaner.Progress.SEGMENT_READY) {
       assertThat(log.compaction().passes().hasSourcesOf(cleaner)).isTrue();
     }
     log.truncation().truncateTo(1);

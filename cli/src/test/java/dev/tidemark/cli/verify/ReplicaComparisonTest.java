@@ -4,10 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.cli.verify.PartitionVerdict.Status;
 import dev.tidemark.cli.verify.ReplicaComparison.Bounds;
+import dev.tidemark.log.check.BatchSource;
 import dev.tidemark.log.check.RangeCheck;
+import dev.tidemark.log.manifest.CompactionMark;
+import dev.tidemark.log.manifest.CompactionState;
+import dev.tidemark.log.manifest.PurgeMark;
 import dev.tidemark.repair.scrub.CheckQuery;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntConsumer;
@@ -22,6 +27,7 @@ class ReplicaComparisonTest {
     long start;
     long end = 100;
     boolean isDown;
+    BatchSource source;
 
     Replica(int offsetsPerScan) {
       this.offsetsPerScan = offsetsPerScan;
@@ -43,7 +49,7 @@ class ReplicaComparisonTest {
         compactedTo = checksums.containsKey(offset) ? compactedTo : offset + 1;
       }
       return new RangeCheck(
-          "", start, end, to, to >= end, to - from, sum, compactedTo, null, new byte[0], null);
+          "", start, end, to, to >= end, to - from, sum, compactedTo, null, new byte[0], source);
     }
   }
 
@@ -109,6 +115,17 @@ class ReplicaComparisonTest {
 
     replicas.get(3).checksums.put(12L, 0L);
     assertThat(compare(true).status()).isEqualTo(Status.DIFFERENT);
+  }
+
+  @Test
+  void missingOffsetsBelowTheMarkOfARevertedPolicyDoNotDiffer() throws Exception {
+    var state = CompactionState.NONE.raisedTo(new CompactionMark(20, 0, 0, 20, 0));
+    replicas.get(2).source = new BatchSource(List.of(), state, PurgeMark.NONE, 0);
+    replicas.get(2).checksums.subMap(5L, 12L).clear();
+    assertThat(compare(false).status()).isEqualTo(Status.OK);
+
+    replicas.get(2).checksums.remove(50L);
+    assertThat(compare(false).status()).isEqualTo(Status.DIFFERENT);
   }
 
   @Test
