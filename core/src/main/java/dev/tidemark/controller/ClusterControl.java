@@ -6,6 +6,7 @@ import dev.tidemark.controller.broker.BrokerTransitions;
 import dev.tidemark.controller.broker.HeartbeatDecision;
 import dev.tidemark.controller.broker.RegistrationDecision;
 import dev.tidemark.controller.broker.RegistrationRules;
+import dev.tidemark.controller.broker.Succession;
 import dev.tidemark.controller.decision.Decision;
 import dev.tidemark.controller.election.ElectionContext;
 import dev.tidemark.controller.election.MetadataDraft;
@@ -82,6 +83,7 @@ final class ClusterControl {
   private final AckRecords ackRecords;
   private final FencingProbes probes;
   private final BrokerClocks clocks;
+  private final Succession succession;
   private Timers.@Nullable Timer check;
   private long checkAtMs = Long.MAX_VALUE;
   private long commitDueMs = Long.MAX_VALUE;
@@ -104,6 +106,7 @@ final class ClusterControl {
     this.clock = control.clock();
     this.clocks = new BrokerClocks(nodeId, clock);
     this.timers = control.timers();
+    this.succession = new Succession(context);
     this.ackRecords = new AckRecords(loop, acks, clock, timers);
     this.probes =
         new FencingProbes(
@@ -174,7 +177,7 @@ final class ClusterControl {
               ? RegistrationDecision.decideLocal(
                   image, context, request, current -> nextOffset.getAsLong())
               : RegistrationDecision.decide(
-                  image, context, request, current -> nextOffset.getAsLong(), nowMs);
+                  image, context, succession, request, current -> nextOffset.getAsLong(), nowMs);
         },
         new OnRegistered(request.brokerId(), reply));
   }
@@ -218,7 +221,11 @@ final class ClusterControl {
   /** Probes a broker whose heartbeat connection has closed. */
   void onConnectionLost(int brokerId, long brokerEpoch) {
     BrokerRegistration broker = loop.image().cluster().broker(brokerId);
-    if (loop.isActive() && broker != null && broker.epoch() == brokerEpoch && !broker.fenced()) {
+    if (!loop.isActive() || broker == null || broker.epoch() != brokerEpoch) {
+      return;
+    }
+    succession.onConnectionLost(broker);
+    if (!broker.fenced()) {
       context.liveness().forgetResponse(brokerId);
       probes.start(broker);
     }
@@ -472,6 +479,9 @@ final class ClusterControl {
       }
       BrokerRegistration broker = loop.image().cluster().broker(request.brokerId());
       boolean isCurrent = broker != null && broker.epoch() == request.brokerEpoch();
+      if (isCurrent) {
+        succession.onHeartbeat(broker, arrivedMs);
+      }
       // A request with an older metadata offset may be a delayed copy from before the broker was
       // unfenced.
       boolean knowsFencing = HeartbeatDecision.knowsSuccessors(context, request);

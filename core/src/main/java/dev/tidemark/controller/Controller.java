@@ -256,7 +256,7 @@ public final class Controller {
    * caught up. The broker of a standalone node is unfenced at once; unless it shut down cleanly,
    * its partitions start a new leader epoch. The reply is the broker epoch. Fails with Kafka's
    * exceptions for DUPLICATE_BROKER_REGISTRATION, INCONSISTENT_CLUSTER_ID, INVALID_REGISTRATION and
-   * UNSUPPORTED_VERSION.
+   * UNSUPPORTED_VERSION, and with FENCED_INSTANCE_ID for a copy of a running broker's disk.
    */
   public void registerBroker(BrokerRegistrationRequestData request, Reply<Long> reply) {
     clusterControl.register(request, reply);

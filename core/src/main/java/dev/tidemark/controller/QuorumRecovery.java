@@ -2,12 +2,14 @@ package dev.tidemark.controller;
 
 import dev.tidemark.controller.decision.MetadataReplay;
 import dev.tidemark.controller.member.Member;
+import dev.tidemark.metadata.ReplacedDirectories;
 import dev.tidemark.quorum.MetadataReplacement;
 import dev.tidemark.quorum.QuorumVoter;
 import dev.tidemark.quorum.StoredMetadata;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.common.metadata.PartitionRecord;
 import org.apache.kafka.common.metadata.ProducerIdsRecord;
 import org.apache.kafka.common.metadata.RegisterBrokerRecord;
@@ -71,6 +73,13 @@ public final class QuorumRecovery {
         .filter(
             voter -> voter.nodeId() != self.nodeId() && !voter.directoryId().equals(Uuid.ZERO_UUID))
         .forEach(voter -> records.addAll(Member.spareRecords(image, voter)));
+    // The only voter could not be readmitted, since that takes a controller.
+    if (ReplacedDirectories.containsAny(image, self.nodeId(), List.of(self.directoryId()))) {
+      records.removeIf(
+          record ->
+              record.message() instanceof ConfigRecord config
+                  && config.name().equals(ReplacedDirectories.key(self.nodeId())));
+    }
     records.removeIf(record -> record.message() instanceof ProducerIdsRecord);
     long nextProducerId = Math.max(0, image.producerIds().nextProducerId()) + ID_GAP;
     var ids =

@@ -66,6 +66,7 @@ public final class LogDirectory {
   private BrokerEpochFiles.Stored storedEpoch = BrokerEpochFiles.UNTRUSTED;
   private List<String> pendingIncarnations = List.of();
   private boolean isNew;
+  private volatile boolean hasSetAside;
   private final String bootId;
 
   private LogDirectory(
@@ -518,8 +519,14 @@ public final class LogDirectory {
     return rename(name, topicId, DELETED_SUFFIX);
   }
 
-  /** Renames a directory to {@code -stray}. It remains until an operator deletes it. */
+  /** Whether the startup has found or made a stray directory. */
+  public boolean mayHaveStrays() {
+    return hasSetAside || hasStrays();
+  }
+
+  /** Renames a directory to {@code -stray}. */
   String setAside(String name) throws IOException {
+    hasSetAside = true;
     Uuid found = topicIdIn(name);
     return rename(name, found == null ? Uuid.ZERO_UUID : found, STRAY_SUFFIX);
   }
@@ -587,14 +594,25 @@ public final class LogDirectory {
     return true;
   }
 
+  /** Renames a stray directory for deletion, and returns the new name. */
+  String renameStray(String name, LogId id, boolean keepsLostTails) throws IOException {
+    String suffix = keepsLostTails ? LostTailDirectory.SUFFIX : DELETED_SUFFIX;
+    return rename(name, id.dirName(), id.topicId(), suffix);
+  }
+
   private String rename(String name, Uuid topicId, String suffix) throws IOException {
-    String renamed = suffixed(name, topicId, suffix);
+    return rename(name, name, topicId, suffix);
+  }
+
+  private String rename(String name, String plainName, Uuid topicId, String suffix)
+      throws IOException {
+    String renamed = suffixed(plainName, topicId, suffix);
     for (int i = 2; directory.exists(renamed); i++) {
-      renamed =
-          suffixed(name, topicId, "." + i + suffix); // an earlier directory already has that name
+      // An earlier directory already has that name.
+      renamed = suffixed(plainName, topicId, "." + i + suffix);
     }
     if (!suffix.equals(DELETED_SUFFIX)) {
-      PartitionDirectoryNames.saveTopic(directory, name, renamed);
+      PartitionDirectoryNames.saveTopic(directory.directory(name), plainName, renamed);
     }
     directory.rename(name, renamed);
     partitionDirs.remove(name);

@@ -49,12 +49,10 @@ final class PartitionDirectoryNames {
    * Writes the full topic name to a file in a directory that is about to get a shortened name.
    * Blocks.
    */
-  static void saveTopic(Directory parent, String plainName, String newName) throws IOException {
+  static void saveTopic(Directory dir, String plainName, String newName) throws IOException {
     if (!newName.startsWith(plainName)) {
       String topic = plainName.substring(0, plainName.lastIndexOf('-'));
-      parent
-          .directory(plainName)
-          .writeAtomically(TOPIC_FILE, topic.getBytes(StandardCharsets.US_ASCII));
+      dir.writeAtomically(TOPIC_FILE, topic.getBytes(StandardCharsets.US_ASCII));
     }
   }
 

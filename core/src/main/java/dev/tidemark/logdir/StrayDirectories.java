@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Renames, at startup, the partition directories that belong to no topic or to a partition that was
- * reassigned to other brokers. A directory is deleted only if the metadata records its topic's
+ * reassigned to other brokers. A directory is deleted here only if the metadata records its topic's
  * deletion. All others are kept as strays, so that a topic's data survives even if the metadata has
  * lost the topic.
  */
@@ -181,7 +181,7 @@ public final class StrayDirectories {
       }
       String renamed = logDir.setAside(name);
       LOG.warn(
-          "{} belongs to {}; it was renamed to {}, and stays until you delete it",
+          "{} belongs to {}; it was renamed to {}, and stays until you delete it, or a leader confirms that it has all of its records",
           path,
           owner(image, found, expected),
           renamed);

@@ -95,6 +95,7 @@ public final class BrokerLifecycle implements MetadataListener {
   private IntSupplier shardCount = () -> 1;
   private History history = (previous, image, request) -> {};
   private Consumer<BrokerHeartbeatResponseData> whenAcknowledged = response -> {};
+  private Runnable whenCopy = () -> {};
   private State state = State.WAITING;
   private volatile long brokerEpoch = -1;
   private boolean isLoaded;
@@ -193,6 +194,11 @@ public final class BrokerLifecycle implements MetadataListener {
   /** Sets the action for each heartbeat response without an error. */
   public void whenAcknowledged(Consumer<BrokerHeartbeatResponseData> action) {
     whenAcknowledged = action;
+  }
+
+  /** Sets the action for when this broker turns out to run on a copy of a live broker's disk. */
+  public void whenCopy(Runnable action) {
+    whenCopy = action;
   }
 
   /** Call before {@link #start}; otherwise the broker registers as after an unclean shutdown. */
@@ -313,6 +319,10 @@ public final class BrokerLifecycle implements MetadataListener {
       case INCONSISTENT_CLUSTER_ID, INVALID_REGISTRATION, UNSUPPORTED_VERSION ->
           fail(RegistrationErrors.rejected(id(), error));
       case DUPLICATE_BROKER_REGISTRATION -> registerLater(RegistrationErrors.duplicate(id()));
+      case FENCED_INSTANCE_ID -> {
+        transitionToStopped();
+        whenCopy.run();
+      }
       case STALE_BROKER_EPOCH -> registerLater("it has yet to catch up with the metadata");
       default ->
           registerLater("the controller responded with %s: %s".formatted(error, error.message()));

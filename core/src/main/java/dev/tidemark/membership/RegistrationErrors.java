@@ -13,7 +13,7 @@ final class RegistrationErrors {
   }
 
   static String duplicate(int brokerId) {
-    return "another process with different log directories is, or recently was, broker %d of this cluster; if it should keep running, give this broker its own node.id"
+    return "another process is, or recently was, broker %d of this cluster; if it should keep running, give this broker its own node.id"
         .formatted(brokerId);
   }
 

@@ -12,9 +12,9 @@ public final class DefaultReplicationFactor {
 
   private DefaultReplicationFactor() {}
 
-  /** Three, or the number of registered brokers if that is lower. */
+  /** Three, or the number of registered brokers if that is lower. Retired ones do not count. */
   public static int of(MetadataImage image) {
-    return Math.max(1, Math.min(PREFERRED, image.cluster().brokers().size()));
+    return Math.max(1, Math.min(PREFERRED, MoveKeys.brokersInUse(image).size()));
   }
 
   /**

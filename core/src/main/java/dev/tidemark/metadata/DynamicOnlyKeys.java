@@ -26,9 +26,10 @@ public final class DynamicOnlyKeys {
     return KEYS;
   }
 
-  /** The definition of {@code name}, which may be a link's config, or null. */
+  /** The definition of {@code name}, which may be a link's or a replaced node's config, or null. */
   public static @Nullable ConfigKey find(String name) {
-    return TopicLink.isLinkKey(name) ? LinkConfig.find(name) : KEYS.get(name);
+    ConfigKey key = TopicLink.isLinkKey(name) ? LinkConfig.find(name) : KEYS.get(name);
+    return key == null ? ReplacedDirectories.find(name) : key;
   }
 
   /**

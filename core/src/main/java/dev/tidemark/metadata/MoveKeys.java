@@ -1,7 +1,9 @@
 package dev.tidemark.metadata;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
@@ -10,6 +12,7 @@ import org.apache.kafka.common.config.ConfigDef.Range;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.metadata.BrokerRegistration;
 
 /** The dynamic configs of replica moves and of healing. */
 public final class MoveKeys {
@@ -94,6 +97,21 @@ public final class MoveKeys {
             key -> of(image, String.valueOf(brokerId)).getOrDefault(key, ""),
             Boolean.class,
             false);
+  }
+
+  /** The retired brokers, registered or not, in no order. */
+  public static List<Integer> retiredIds(MetadataImage image) {
+    return image.configs().resourceData().keySet().stream()
+        .filter(one -> one.type() == ConfigResource.Type.BROKER && one.name().matches("\\d{1,9}"))
+        .map(one -> Integer.valueOf(one.name()))
+        .filter(id -> isRetired(image, id))
+        .toList();
+  }
+
+  /** The registered brokers that are not retired, sorted by id. */
+  public static List<BrokerRegistration> brokersInUse(MetadataImage image) {
+    return new TreeMap<>(image.cluster().brokers())
+        .values().stream().filter(broker -> !isRetired(image, broker.id())).toList();
   }
 
   /** Rejects one of these keys where it would have no effect. The cluster's name is empty. */

@@ -18,6 +18,7 @@ import dev.tidemark.membership.BrokerLifecycle;
 import dev.tidemark.metadata.RandomIds;
 import dev.tidemark.monitor.ReplicationMonitor;
 import dev.tidemark.network.SaslListener;
+import dev.tidemark.quorum.ExclusionMarker;
 import dev.tidemark.quorum.MetadataReplacement;
 import dev.tidemark.quorum.QuorumMetrics;
 import dev.tidemark.quorum.QuorumVoter;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.image.MetadataImage;
@@ -293,6 +295,7 @@ public final class Broker {
       throws IOException {
     List<LogDirIdentity> identities = LogDirectories.load(directories, config.nodeId());
     MetadataReplacement.finish(directories.get(0));
+    ExclusionMarker.requireAbsent(directories.get(0));
     LogDirectories.requireMetadataLog(directories, canFetchMetadataLog());
     List<LogDirectory> logDirs = new ArrayList<>();
     for (int i = 0; i < directories.size(); i++) {
@@ -303,6 +306,8 @@ public final class Broker {
       logDir.replayJournal(logDirs, control.clock());
     }
     LogDirIdentity first = identities.get(0);
+    List<Uuid> directoryIds = identities.stream().map(LogDirIdentity::directoryId).toList();
+    controlPlane.stopIfReplaced(directoryIds);
     controlPlane.open(directories.get(0), first, advertisedController);
     whenControllerServes.run();
     if (!config.cluster().isBroker()) {
@@ -315,7 +320,7 @@ public final class Broker {
             RandomIds.next(control.randomness()),
             advertised,
             config.rack(),
-            identities.stream().map(LogDirIdentity::directoryId).toList());
+            directoryIds);
     long metadataEnd =
         logDirs
             .get(0)
@@ -344,6 +349,7 @@ public final class Broker {
             new LifecycleListener(previous.logDirs(), reply));
     membership = joined;
     joined.lifecycle().history(previous);
+    joined.lifecycle().whenCopy(() -> control.execute(controlPlane::excludeAsCopy));
     joined.lifecycle().start();
   }
 

@@ -20,6 +20,7 @@ import dev.tidemark.logdir.LogDirIdentity;
 import dev.tidemark.membership.ActiveController;
 import dev.tidemark.membership.KnownController;
 import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.metadata.ReplacedDirectories;
 import dev.tidemark.metrics.RequestMetrics;
 import dev.tidemark.network.ClientConnection;
 import dev.tidemark.network.ClientErrorLogLimiter;
@@ -44,6 +45,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -84,6 +86,8 @@ final class ControlPlane {
   private final RequestMetrics metrics;
   private final ClientErrorLogLimiter clientErrors;
   private ActiveController active = ActiveController.NONE;
+  private List<Uuid> directoryIds = List.of();
+  private Consumer<String> fatalErrorHandler = LOG::error;
   private @Nullable MetadataLog log;
   private volatile @Nullable Controller controller;
 
@@ -184,6 +188,10 @@ final class ControlPlane {
     localController.onLeaderChange(this::onLeaderChange);
     if (opened instanceof RaftMetadataLog raft && cluster.isController()) {
       ControllerHandlers.register(registry, localController, raft, config, identity, control);
+      // A replaced disk fetches whenever it is started, and would pass for the node's new one.
+      raft.hideObservers(
+          (id, directoryId) ->
+              ReplacedDirectories.containsAny(committed(), id, List.of(directoryId)));
       localController.manageMembers(
           raft, quorumConfig(identity, advertised, stored), dialers.quorum());
     }
@@ -191,6 +199,9 @@ final class ControlPlane {
     localController.onCommit(
         () -> {
           format.onCommit(committed());
+          if (isReplaced()) {
+            control.execute(this::stopAsReplaced);
+          }
           // Old records name voters that may be gone.
           if (!committed().cluster().controllers().isEmpty()) {
             control.execute(() -> controllers.update(isCaughtUp() ? voters() : List.of()));
@@ -202,9 +213,33 @@ final class ControlPlane {
   /** Routes quorum failures to {@code outcome}. Call in the same shard event as {@link #open}. */
   void reportTo(NodeOutcome outcome) {
     if (log instanceof RaftMetadataLog raft) {
-      raft.onFatalError(reason -> data.execute(() -> outcome.onFatalError(reason)));
+      fatalErrorHandler = reason -> data.execute(() -> outcome.onFatalError(reason));
+      raft.onFatalError(fatalErrorHandler);
+      raft.checkForCopy();
       control.timers().schedule(ADDRESS_CHECK_MS, () -> checkAddresses(raft, outcome));
     }
+  }
+
+  /** Makes the node stop once the metadata lists one of its log directories as replaced. */
+  void stopIfReplaced(List<Uuid> ownDirectoryIds) {
+    directoryIds = ownDirectoryIds;
+  }
+
+  private boolean isReplaced() {
+    return ReplacedDirectories.containsAny(committed(), config.nodeId(), directoryIds);
+  }
+
+  /** Waits for the latest metadata, in which an operator may have readmitted the disk. */
+  private void stopAsReplaced() {
+    if (isCaughtUp() && isReplaced()) {
+      directoryIds = List.of();
+      fatalErrorHandler.accept(ReplacedDirectories.explain(config.nodeId()));
+    }
+  }
+
+  /** Stops a node on a copy of a running broker's disk for good; on the control shard. */
+  void excludeAsCopy() {
+    raft().excludeAsCopy();
   }
 
   private void checkAddresses(RaftMetadataLog raft, NodeOutcome outcome) {

@@ -13,6 +13,7 @@ import dev.tidemark.maintenance.Checkpoints;
 import dev.tidemark.maintenance.CleanShutdown;
 import dev.tidemark.maintenance.LogCleaner;
 import dev.tidemark.maintenance.Maintenance;
+import dev.tidemark.maintenance.StrayCleanup;
 import dev.tidemark.maintenance.SyncedTopics;
 import dev.tidemark.membership.LedPartitionCalls;
 import dev.tidemark.metadata.MetadataView;
@@ -54,6 +55,7 @@ final class ShardStorage {
   private final LogCleaner cleaner;
   private final Scrubber scrubber;
   private final ReplicaComparer comparer;
+  private final StrayCleanup strays;
   private @Nullable ReplicaReporter reporter;
   private @Nullable Runnable whenViewCaughtUp;
   private boolean stopped;
@@ -139,6 +141,8 @@ final class ShardStorage {
             comparer.reads(),
             node.repairMemory(),
             config);
+    this.strays =
+        new StrayCleanup(nodeId, shard, view, dialer, config.cluster().interBrokerListener());
     logs.setPatcher(new ClosedLogRepairs(shard, peers, node.repairMemory()));
     view.addListener(logs);
     view.addListener((delta, image) -> openIfCaughtUp());
@@ -222,6 +226,9 @@ final class ShardStorage {
       return; // no other replica could be elected
     }
     comparer.start();
+    if (index == 0) {
+      strays.start(logs.onlineLogDirs());
+    }
     SyncedTopics synced =
         new SyncedTopics(
             shard.timers(), logs, partitions, view, topics -> node.onSyncedTopics(index, topics));
@@ -248,6 +255,7 @@ final class ShardStorage {
     cleaner.stop();
     scrubber.stop();
     comparer.stop();
+    strays.stop();
     List<PartitionLog> unclean = logs.stop();
     beforeRolesEnd.run();
     List<PartitionLog> open = new ArrayList<>();

@@ -47,7 +47,7 @@ final class LineageGuard {
 
     SupersededException(Lineage successor) {
       super(
-          "the quorum was recovered on another node, and this node's metadata log is from before that. Nothing was changed. Run 'tidemark quorum rejoin --config FILE' on this node, which keeps its partitions, and start it again; see docs/lost-quorum.md");
+          "the quorum was recovered on another node, and this node's metadata log is from before that, so it stays out. Run 'tidemark quorum rejoin --config FILE --yes' on this node, which keeps its partitions, and start it again; see docs/lost-quorum.md");
       this.successor = successor;
     }
   }

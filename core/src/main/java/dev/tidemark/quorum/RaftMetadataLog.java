@@ -11,10 +11,13 @@ import dev.tidemark.shard.ShardCalls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.errors.RecordBatchTooLargeException;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData.Listener;
+import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -58,6 +61,8 @@ public final class RaftMetadataLog implements MetadataLog {
   private final DamageAdvice advice;
   private final PendingAppends pending = new PendingAppends();
   private final SnapshotTrigger snapshotTrigger;
+  private final VoterCopyCheck copyCheck;
+  private BiPredicate<Integer, Uuid> isHidden = (nodeId, directoryId) -> false;
   private LineageGuard lineage;
   private @Nullable Listener listener;
   private @Nullable RaftNode node;
@@ -85,6 +90,7 @@ public final class RaftMetadataLog implements MetadataLog {
     var role = config.canVote() ? DamageAdvice.Role.CONTROLLER : DamageAdvice.Role.OBSERVER;
     this.advice = new DamageAdvice(config.nodeId(), role, dir.path());
     this.lineage = new LineageGuard(Lineage.ORIGINAL, config.clusterId());
+    this.copyCheck = new VoterCopyCheck(config, shard);
     this.snapshotTrigger = new SnapshotTrigger(config.snapshots(), shard.clock());
   }
 
@@ -142,6 +148,44 @@ public final class RaftMetadataLog implements MetadataLog {
         && deliveredEndOffset >= current.highWatermark();
   }
 
+  /** Stops this node for good if it is a copy of a running voter. Call once it is listening. */
+  public void checkForCopy() {
+    if (node != null && config.canVote()) {
+      node.storedAddress().ifPresent(at -> copyCheck.start(at, dialer, this::excludeAsCopy));
+    }
+  }
+
+  /** Stops this node, and keeps it from starting again. */
+  public void excludeAsCopy() {
+    if (!closed) {
+      exclude(ExclusionMarker.explainCopy(config.nodeId(), dir));
+    }
+  }
+
+  private void exclude(String reason) {
+    ExclusionMarker.write(dir, reason);
+    fatalErrorHandler.accept(reason);
+  }
+
+  /** Leaves the observers that match, by node id and directory id, out of DescribeQuorum. */
+  public void hideObservers(BiPredicate<Integer, Uuid> matches) {
+    isHidden = matches;
+  }
+
+  private ApiMessage withoutHiddenObservers(ApiMessage response) {
+    if (response instanceof DescribeQuorumResponseData quorum) {
+      quorum.topics().stream()
+          .flatMap(topic -> topic.partitions().stream())
+          .forEach(
+              partition ->
+                  partition.setObservers(
+                      partition.observers().stream()
+                          .filter(one -> !isHidden.test(one.replicaId(), one.replicaDirectoryId()))
+                          .toList()));
+    }
+    return response;
+  }
+
   /** Marks a request to another node as coming from this quorum. */
   public void sign(ApiMessage request) {
     lineage.signRequest(request);
@@ -169,6 +213,7 @@ public final class RaftMetadataLog implements MetadataLog {
     if (current == null) {
       onResponse.accept(RaftApis.errorResponse(request, Errors.BROKER_NOT_AVAILABLE));
     } else if (ControllerStatus.isRequested(request, config.clusterId())) {
+      copyCheck.onStatusRequest(request);
       onResponse.accept(current.status(lineage.own()).toResponse());
     } else if (lineage.rejects(request)) {
       ApiMessage rejection = RaftApis.errorResponse(request, Errors.INCONSISTENT_CLUSTER_ID);
@@ -180,7 +225,9 @@ public final class RaftMetadataLog implements MetadataLog {
           listener,
           version,
           request,
-          response -> onResponse.accept(lineage.signResponse(request, version, response)));
+          response ->
+              onResponse.accept(
+                  lineage.signResponse(request, version, withoutHiddenObservers(response))));
     }
   }
 
@@ -381,7 +428,7 @@ public final class RaftMetadataLog implements MetadataLog {
   /** A new node has nothing that could contradict the recovered quorum, so it follows that one. */
   private void onSuperseded(LineageGuard.SupersededException cause, boolean isNew) {
     if (!isNew) {
-      fatalErrorHandler.accept(String.valueOf(cause.getMessage()));
+      exclude(String.valueOf(cause.getMessage()));
     } else if (Failures.tryRun(() -> cause.successor.write(dir), this::onReopenFailed)) {
       shard.execute(this::reopen);
     }

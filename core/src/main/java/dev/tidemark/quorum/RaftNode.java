@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
@@ -488,6 +489,16 @@ final class RaftNode {
     return SeededRaftClient.leaderAddress(client, listenerName)
         .map(address -> new QuorumAddress(address.getHostString(), address.getPort()))
         .orElse(null);
+  }
+
+  /** The address at which the other voters call this one; empty unless it is one of several. */
+  Optional<QuorumAddress> storedAddress() {
+    return SeededRaftClient.isOnlyVoter(client)
+            || !SeededRaftClient.isVoter(client, config.nodeId(), config.directoryId())
+        ? Optional.empty()
+        : client
+            .voterNode(config.nodeId(), listenerName)
+            .map(node -> new QuorumAddress(node.host(), node.port()));
   }
 
   RaftRequestChecks requestChecks() {

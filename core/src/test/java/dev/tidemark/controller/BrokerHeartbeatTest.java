@@ -19,7 +19,7 @@ class BrokerHeartbeatTest {
 
   @Test
   void a_broker_is_unfenced_once_it_has_applied_its_own_registration() {
-    long epoch = cluster.register(cluster.registration(1)).get();
+    long epoch = cluster.restartUncleanly(1).get();
 
     BrokerHeartbeatResponseData early =
         cluster.roundTrip(cluster.heartbeat(1).setCurrentMetadataOffset(epoch - 1));
@@ -35,7 +35,7 @@ class BrokerHeartbeatTest {
 
   @Test
   void a_broker_that_is_not_ready_stays_fenced() {
-    cluster.register(cluster.registration(1)).get();
+    cluster.restartUncleanly(1).get();
 
     assertThat(cluster.roundTrip(cluster.heartbeat(1).setWantFence(true)).isFenced()).isTrue();
   }
@@ -232,7 +232,7 @@ class BrokerHeartbeatTest {
   @Test
   void a_response_reflects_changes_made_while_it_waited() {
     cluster.join(1);
-    BrokerRegistrationRequestData next = cluster.registration(1);
+    BrokerRegistrationRequestData next = cluster.registrationAfterCleanShutdown(1);
     CapturedReply<BrokerHeartbeatResponseData> answer = cluster.send(cluster.heartbeat(1));
 
     cluster.register(next).get();

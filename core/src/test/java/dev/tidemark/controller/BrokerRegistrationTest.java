@@ -73,7 +73,7 @@ class BrokerRegistrationTest {
     cluster.join(1);
     long first = cluster.broker(1).epoch();
 
-    long second = cluster.register(cluster.registration(1)).get();
+    long second = cluster.restartUncleanly(1).get();
 
     assertThat(second).isGreaterThan(first);
     assertThat(cluster.broker(1).fenced()).isTrue();
@@ -163,7 +163,7 @@ class BrokerRegistrationTest {
     cluster.register(cluster.registrationAfterCleanShutdown(1)).get();
     assertThat(cluster.elr("t")).containsExactly(1);
 
-    cluster.register(cluster.registration(1)).get();
+    cluster.restartUncleanly(1).get();
 
     assertThat(cluster.elr("t")).isEmpty();
     assertThat(cluster.isr("t")).containsExactly(2);
@@ -176,7 +176,7 @@ class BrokerRegistrationTest {
     cluster.create("t", 1, 2);
     int epoch = cluster.partition("t").leaderEpoch;
 
-    cluster.register(cluster.registration(1)).get();
+    cluster.restartUncleanly(1).get();
 
     assertThat(cluster.partition("t").leader).isEqualTo(2);
     assertThat(cluster.partition("t").leaderEpoch).isEqualTo(epoch + 1);

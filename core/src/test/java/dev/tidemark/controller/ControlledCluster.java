@@ -169,6 +169,12 @@ final class ControlledCluster {
     return answer;
   }
 
+  /** Kills a broker, and registers it on a disk that may lack any of its records. */
+  CapturedReply<Long> restartUncleanly(int id) {
+    controller.onConnectionLost(id, epochs.getOrDefault(id, -1L));
+    return register(registration(id));
+  }
+
   /** Registers and unfences a broker. */
   void join(int id) {
     register(registrationAfterCleanShutdown(id)).get();

@@ -133,6 +133,7 @@ class EligibleLeadersTest {
     stopUncleanly(1);
     stopUncleanly(2);
     assertThat(leader()).isEqualTo(3);
+    cluster.controller.onConnectionLost(3, cluster.broker(3).epoch());
     cluster
         .register(restored ? cluster.registration(3) : cluster.registrationAfterPowerLoss(3))
         .get();

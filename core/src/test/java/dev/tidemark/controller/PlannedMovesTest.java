@@ -89,7 +89,7 @@ class PlannedMovesTest {
   void a_new_incarnation_of_the_old_leader_proves_that_it_has_stopped() {
     requestElection(PREFERRED);
 
-    cluster.register(cluster.registration(2)).get();
+    cluster.restartUncleanly(2).get();
 
     assertThat(leader()).isEqualTo(1);
   }
@@ -98,7 +98,7 @@ class PlannedMovesTest {
   void the_failure_of_other_brokers_does_not_end_the_wait() {
     requestElection(PREFERRED);
 
-    cluster.register(cluster.registration(1)).get();
+    cluster.restartUncleanly(1).get();
     cluster.sendHeartbeat(1);
     assertThat(leader()).isEqualTo(ControlledCluster.NO_LEADER);
 
@@ -128,6 +128,7 @@ class PlannedMovesTest {
         "broker 1, the preferred leader, is not in sync; the ISR is [2, 3]. Elect again once it has caught up");
 
     Uuid folder = cluster.partition("t").directory(1);
+    cluster.controller.onConnectionLost(1, cluster.broker(1).epoch());
     cluster.register(cluster.registration(1).setLogDirs(List.of(folder, new Uuid(1, 77)))).get();
     assertPreferredElectionFails(
         "broker 1, the preferred leader, is down or fenced. Start it, or check its log if it is running, and elect again once it is in sync");

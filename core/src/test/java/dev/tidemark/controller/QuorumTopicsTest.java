@@ -113,7 +113,7 @@ class QuorumTopicsTest {
     create(1, 2, 3);
     assertThat(reassign(List.of(1, 4, 5))).isEqualTo(Errors.NONE);
     cluster.setIsr("t", 1, 2, 3, 4);
-    cluster.register(cluster.registration(3));
+    cluster.restartUncleanly(3);
     assertThat(reassign(null)).isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT);
     cluster.sendHeartbeat(3);
     cluster.setIsr("t", 1, 2, 3, 4);
@@ -123,7 +123,7 @@ class QuorumTopicsTest {
   @Test
   void an_election_waits_briefly_for_an_earlier_replica() {
     create(1, 2, 3, 4);
-    cluster.register(cluster.registration(1));
+    cluster.restartUncleanly(1);
     List.of(3, 4)
         .forEach(id -> report(id, cluster.partition("t").leaderEpoch, ReplicaReport.Status.ONLINE));
     cluster.control.advance(LateReports.WAIT_MS - 1);
@@ -138,7 +138,7 @@ class QuorumTopicsTest {
   @Test
   void an_operator_can_elect_before_any_report_and_that_counts_as_unclean() {
     create(1, 2, 3);
-    cluster.register(cluster.registration(1));
+    cluster.restartUncleanly(1);
     cluster.controller.electLeaders(
         new ElectLeadersRequestData()
             .setElectionType(ElectionType.UNCLEAN.value)
@@ -154,17 +154,17 @@ class QuorumTopicsTest {
   void a_topic_that_allows_unclean_elections_still_waits_for_active_replicas() {
     create(1, 2, 3);
     set("unclean.leader.election.enable", "true");
-    cluster.register(cluster.registration(1));
+    cluster.restartUncleanly(1);
     cluster.report(2, "t", 1);
     assertThat(cluster.partition("t").hasLeader()).isFalse();
-    cluster.register(cluster.registration(3));
+    cluster.restartUncleanly(3);
     assertThat(cluster.partition("t").leader).isEqualTo(2);
   }
 
   @Test
   void among_equal_logs_the_last_resort_election_prefers_a_writable_one() {
     create(1, 2, 3);
-    List.of(1, 2, 3).forEach(id -> cluster.register(cluster.registration(id)));
+    List.of(1, 2, 3).forEach(id -> cluster.restartUncleanly(id));
     List.of(1, 2, 3).forEach(cluster::sendHeartbeat);
     int epoch = cluster.partition("t").leaderEpoch;
     report(1, epoch, ReplicaReport.Status.READ_ONLY);
@@ -176,7 +176,7 @@ class QuorumTopicsTest {
   @Test
   void a_qualified_member_that_is_unhealthy_comes_after_a_healthy_one() {
     create(1, 2, 3);
-    cluster.register(cluster.registration(1));
+    cluster.restartUncleanly(1);
     int epoch = cluster.partition("t").leaderEpoch;
     report(2, epoch, ReplicaReport.Status.READ_ONLY);
     report(3, epoch, ReplicaReport.Status.ONLINE);

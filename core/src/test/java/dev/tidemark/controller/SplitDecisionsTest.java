@@ -29,7 +29,7 @@ class SplitDecisionsTest {
   void aStandaloneNodeRegistersAfterAnUncleanShutdownWithOneNewEpochPerPartition() {
     ControlledCluster cluster = withBatchesOfOne(0);
     cluster.failOver(ControlledCluster.STANDALONE);
-    cluster.register(cluster.registration(1)).get();
+    cluster.restartUncleanly(1).get();
     cluster.create("t", Collections.nCopies(3, List.of(1)));
     cluster.failOver(ControlledCluster.STANDALONE);
     cluster.log.hold();
@@ -54,7 +54,7 @@ class SplitDecisionsTest {
     List<Integer> depths = new ArrayList<>();
     cluster.log.onAppend = () -> depths.add(Thread.currentThread().getStackTrace().length);
 
-    cluster.register(cluster.registration(1)).get();
+    cluster.restartUncleanly(1).get();
 
     assertThat(depths).hasSizeGreaterThanOrEqualTo(50);
     assertThat(depths.get(49)).isEqualTo(depths.get(2));

@@ -70,6 +70,7 @@ public final class ClusterNode {
   private final List<String> failures = new ArrayList<>();
   private @Nullable String lastFatalError;
   private List<String> onlineLogDirs;
+  private String advertisedHost;
   private NodeObserver observer = NodeObserver.NONE;
   private Predicate<String> isHandledByOperator = reason -> false;
   private Runnable afterEvents = () -> {};
@@ -111,6 +112,7 @@ public final class ClusterNode {
     this.machine = machine;
     this.network = network;
     String host = machine.host();
+    this.advertisedHost = host;
     List<String> listeners = new ArrayList<>();
     if (roles.contains("broker")) {
       listeners.add("PLAINTEXT://" + host + ":" + PORT);
@@ -140,6 +142,19 @@ public final class ClusterNode {
     onlineLogDirs = List.of(requireNonNull(properties.get("log.dirs")).split(",", -1));
     this.voters = roles.contains("controller") ? voters : new InitialVoters.Unknown();
     format();
+  }
+
+  /** A node with this one's id and configs on another machine, whose disk is newly formatted. */
+  ClusterNode twinOn(SimNode other) throws IOException {
+    Map<String, String> configs = new TreeMap<>(properties);
+    configs.computeIfPresent("listeners", (key, own) -> own.replace(host(), other.host()));
+    return new ClusterNode(
+        id, cluster, other, network, roles, List.of(id), new InitialVoters.Unknown(), configs);
+  }
+
+  /** Makes later starts advertise another machine's name, as an unchanged copy of it does. */
+  void advertise(String host) {
+    advertisedHost = host;
   }
 
   private String controllerProtocol() {
@@ -473,7 +488,7 @@ public final class ClusterNode {
   }
 
   private BrokerIncarnation.Listener address(String name, int port) {
-    return new BrokerIncarnation.Listener(name, machine.host(), port, (short) 0);
+    return new BrokerIncarnation.Listener(name, advertisedHost, port, (short) 0);
   }
 
   /** Kills the process, like kill -9. */

@@ -15,6 +15,7 @@ record Epilogues(
     long seed, @Nullable Consumer<String> lines, Coverage coverage, Violations violations) {
   private static final int PERCENT_RESTORES = 15;
   private static final int PERCENT_RECOVERIES = 15;
+  private static final int PERCENT_RETURNS = 20;
 
   void run(boolean hasTransactions) throws IOException {
     SeededRandomness randomness = new SeededRandomness(seed).fork("epilogues");
@@ -28,6 +29,9 @@ record Epilogues(
       QuorumLoss loss = new QuorumLoss(seed, lines);
       report("quorum recovery", loss.run());
       coverage.addRemedies(loss.remedies());
+    }
+    if (coverage.addIf(Feature.RETURNING_DISKS, randomness.chance(PERCENT_RETURNS))) {
+      report("returning disks", new ReturningDisks(seed, lines).run());
     }
   }
 

@@ -21,6 +21,8 @@ public enum Feature {
   RESTORE,
   /** The run ends with the recovery from a lost quorum. */
   QUORUM_RECOVERY,
+  /** The run ends with a disk that is cloned, moved or replaced, or that returns after a move. */
+  RETURNING_DISKS,
   /** Partitions expire transactional producers between their transactions. */
   EXPIRING_PRODUCERS,
   /** A compacted topic whose tombstones expire. */

@@ -140,6 +140,7 @@ final class QuorumLoss {
     cluster.await("the old voters to stop", () -> driver.superseded.containsAll(List.of(2, 3)));
     requireEqual("the stopped nodes", List.copyOf(driver.superseded), List.of(2, 3));
     requireEqual("the recovered epoch", driver.status(1).lastEpoch(), epoch);
+    restartOldVotersOutOfReach();
     pause();
     driver.rejoinOnceStopped(2);
     pause();
@@ -157,6 +158,20 @@ final class QuorumLoss {
         "a lost tail",
         cluster.node(2).directoryOf("orders-0").list().stream()
             .anyMatch(name -> name.endsWith(FileNames.LOST_TAIL)));
+  }
+
+  /** Their service manager starts them again, while no recovered controller can stop them. */
+  private void restartOldVotersOutOfReach() {
+    driver.superseded.clear();
+    for (int id : List.of(2, 3)) {
+      cluster.network.cut(cluster.hostOf(1), cluster.hostOf(id));
+      if (randomness.chance(50)) {
+        cluster.node(id).powerLoss();
+      }
+      cluster.runbook.startAfterExit(cluster.node(id));
+    }
+    cluster.await("the old voters to stay out", () -> driver.superseded.size() == 2);
+    cluster.network.heal();
   }
 
   /** Stands for an old quorum that has held more elections than the recovery has skipped. */

@@ -127,24 +127,33 @@ final class RecoveryDriver {
 
   /** Writes with acks=all at the leader that broker 4 knows. */
   void write(String topic, String value) {
+    write(4, topic, value);
+  }
+
+  void write(int askedId, String topic, String value) {
     cluster.await(
         "min ISR",
         () ->
-            state(4, topic).hasLeader()
-                && state(4, topic).isr.length >= Math.min(2, state(4, topic).replicas.length));
+            state(askedId, topic).hasLeader()
+                && state(askedId, topic).isr.length
+                    >= Math.min(2, state(askedId, topic).replicas.length));
     cluster.scheduler.runForMs(500);
     requireEqual(
-        "the write of " + value, produce(state(4, topic).leader, topic, value), Errors.NONE);
+        "the write of " + value, produce(state(askedId, topic).leader, topic, value), Errors.NONE);
   }
 
   Errors produce(int id, String topic, String value) {
+    return produce(id, topic, value, -1);
+  }
+
+  Errors produce(int id, String topic, String value, int acks) {
     var record = new SimpleRecord(cluster.node(id).machine().clock().wallMs(), Utils.utf8(value));
     var response =
         cluster.call(
             id,
             ApiKeys.PRODUCE,
             9,
-            Requests.produce(topic, 0, -1, MemoryRecords.withRecords(Compression.NONE, record))
+            Requests.produce(topic, 0, acks, MemoryRecords.withRecords(Compression.NONE, record))
                 .setTimeoutMs(10_000),
             ProduceResponseData.class);
     return Errors.forCode(

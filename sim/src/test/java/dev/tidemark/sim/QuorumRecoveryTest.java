@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.Directory;
 import dev.tidemark.log.file.FileNames;
+import dev.tidemark.logdir.LogDirIdentity;
+import dev.tidemark.metadata.ReplacedDirectories;
+import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.quorum.MetadataReplacement;
 import dev.tidemark.virtual.DiskFaults;
 import dev.tidemark.virtual.VirtualDisk;
@@ -13,6 +16,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -72,6 +77,25 @@ class QuorumRecoveryTest {
     assertThat(driver.newProducerId(4)).isGreaterThan(producerId);
     assertThat(cluster.node(1).metadataLogDir().list())
         .contains("metadata.replaced.1", "metadata.replaced.2");
+  }
+
+  @Test
+  void aReplacedDiskThatIsTheLastOneCanRecover() throws IOException {
+    start(1);
+    ClusterNode node = cluster.node(1);
+    node.reportFatalErrorsTo(reason -> reason.contains("was replaced"));
+    String directory = LogDirIdentity.read(node.metadataLogDir()).orElseThrow().directoryId() + "";
+    var replace =
+        AdminRequests.alterConfig(
+            ConfigResource.Type.BROKER, "", ReplacedDirectories.key(1), directory);
+    cluster.send(4, ClusterNode.PORT, ApiKeys.INCREMENTAL_ALTER_CONFIGS, 1, replace);
+    cluster.await("node 1 to exit", () -> !node.isRunning());
+    cluster.all().forEach(ClusterNode::kill);
+
+    driver.recover(1);
+    driver.startNode(1);
+
+    assertThat(driver.status(1).isLeader()).isTrue();
   }
 
   @Test

@@ -118,6 +118,28 @@ class ReplicaPlacementTest {
   }
 
   @Test
+  void aStrayIsDeletedOnlyOnceAllReplicasAreInSync() throws IOException {
+    ClusterDriver cluster = new ClusterDriver(8, 3);
+    cluster.create("t", List.of(1, 2), "min.insync.replicas", "1", "index.interval.bytes", "1");
+    for (String value : List.of("a", "b", "c")) {
+      assertThat(cluster.produceAll(1, "t", value)).isEqualTo(Errors.NONE);
+    }
+    cluster.broker(1).kill();
+    cluster.await(() -> cluster.leads(2, "t"));
+    cluster.reassign("t", List.of(2, 3));
+    cluster.await(() -> cluster.isr("t").equals(List.of(2, 3)));
+    cluster.broker(3).kill();
+    cluster.broker(1).start();
+    cluster.runForMs(20_000);
+    assertThat(cluster.broker(1).metadataLogDir().list()).anyMatch(name -> name.endsWith("-stray"));
+
+    cluster.broker(3).start();
+    cluster.runForMs(20_000);
+
+    assertThat(cluster.broker(1).metadataLogDir().list()).noneMatch(name -> name.startsWith("t-0"));
+  }
+
+  @Test
   void aReplicaMayReturnToABrokerThatWasKilledSoonAfterItsRemoval() throws IOException {
     ClusterDriver cluster = new ClusterDriver(9, 3);
     cluster.create("t", List.of(1, 2), "min.insync.replicas", "1");

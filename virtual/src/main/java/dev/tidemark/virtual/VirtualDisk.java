@@ -135,6 +135,12 @@ public final class VirtualDisk {
     backup = new DirectoryInode().copyFrom(root);
   }
 
+  /** Replaces all files by copies of those of another disk. */
+  public void copyFrom(VirtualDisk other) {
+    processKill();
+    root.copyFrom(other.root);
+  }
+
   public boolean hasBackup() {
     return backup != null;
   }

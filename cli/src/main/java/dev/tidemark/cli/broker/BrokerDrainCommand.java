@@ -7,7 +7,6 @@ import dev.tidemark.cli.move.MoveCommand;
 import dev.tidemark.cli.move.Moves;
 import dev.tidemark.metadata.CordonedBrokers;
 import dev.tidemark.plan.Goal;
-import java.util.List;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
@@ -39,15 +38,16 @@ final class BrokerDrainCommand extends MoveCommand {
   }
 
   /**
-   * Cordons the broker, so that it gets no new partitions. A failure only prints a warning: the
-   * admin client sends this request to the broker itself, which may be down, and Tidemark 0.1.0
-   * rejects the config.
+   * Cordons the broker, so that it gets no new partitions. A failure only prints a warning, since
+   * Tidemark 0.1.0 rejects the config, and Kafka does for a broker that is down.
    */
   private void cordon(Admin admin) throws InterruptedException {
-
     try {
-      Brokers.requireAll(admin, List.of(id));
-      Brokers.set(admin, Brokers.resource(id), CordonedBrokers.KEY, CordonedBrokers.ALL);
+      if (Brokers.ids(admin).contains(id)) {
+        Brokers.set(admin, Brokers.resource(id), CordonedBrokers.KEY, CordonedBrokers.ALL);
+      } else {
+        Brokers.setWhileDown(bootstrap.calls(), id, CordonedBrokers.KEY, CordonedBrokers.ALL);
+      }
       System.out.printf(
           "New partitions avoid broker %d until 'tidemark config unset --broker %d %s'.%n",
           id, id, CordonedBrokers.KEY);

@@ -137,10 +137,20 @@ final class BrokerRetireCommand extends MoveCommand {
     }
   }
 
+  /** Its machine may boot again, and the broker then registers. Kafka takes no such configs. */
+  private void markWhileDown(Admin admin, int id)
+      throws CommandException, IOException, InterruptedException {
+    if (bootstrap.calls().isTidemark() && Moves.isUpgraded(admin)) {
+      Brokers.setWhileDown(bootstrap.calls(), id, CordonedBrokers.KEY, CordonedBrokers.ALL);
+      Brokers.setWhileDown(bootstrap.calls(), id, MoveKeys.RETIRED, "true");
+    }
+  }
+
   /**
    * A running broker would register again, so the controller does that step once it has stopped.
    */
-  private void unregister(Admin admin, int id) throws CommandException, InterruptedException {
+  private void unregister(Admin admin, int id)
+      throws CommandException, IOException, InterruptedException {
     Optional<Node> broker =
         await(
                 admin
@@ -151,6 +161,7 @@ final class BrokerRetireCommand extends MoveCommand {
             .findFirst();
     if (broker.isEmpty() || broker.get().isFenced()) {
       if (broker.isPresent()) {
+        markWhileDown(admin, id);
         await(admin.unregisterBroker(id).all());
       }
       System.out.printf("Node %s is retired.%n", id);

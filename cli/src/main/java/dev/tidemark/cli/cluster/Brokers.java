@@ -2,6 +2,9 @@ package dev.tidemark.cli.cluster;
 
 import dev.tidemark.cli.common.AdminCommand;
 import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.protocol.AdminRequests;
+import dev.tidemark.server.survey.ClusterCalls;
+import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -13,9 +16,12 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 
 /** Broker lookups and checks that several commands use. */
 public final class Brokers {
+  private static final int ALTER_TIMEOUT_MS = 30_000;
+
   private Brokers() {}
 
   /** Returns the ids of the unfenced brokers in ascending order. */
@@ -69,6 +75,20 @@ public final class Brokers {
 
   public static ConfigResource resource(int brokerId) {
     return new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(brokerId));
+  }
+
+  /** Sets a dynamic config of a broker that is down, to which the admin client would send it. */
+  public static void setWhileDown(ClusterCalls calls, int brokerId, String key, String value)
+      throws CommandException {
+    var request = AdminRequests.alterConfig(ConfigResource.Type.BROKER, "" + brokerId, key, value);
+    try {
+      var response = (IncrementalAlterConfigsResponseData) calls.any(request, ALTER_TIMEOUT_MS);
+      for (var result : response.responses()) {
+        ClusterCalls.check("Setting " + key, result.errorCode(), result.errorMessage());
+      }
+    } catch (IOException e) {
+      throw CommandException.failed(e);
+    }
   }
 
   /** Sets a dynamic config of a running broker, or of the cluster. */

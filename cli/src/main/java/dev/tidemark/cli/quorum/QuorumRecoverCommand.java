@@ -5,6 +5,7 @@ import dev.tidemark.cli.quorum.PeerSurvey.Peer;
 import dev.tidemark.config.ClusterConfig;
 import dev.tidemark.controller.QuorumRecovery;
 import dev.tidemark.metadata.InterBrokerListener;
+import dev.tidemark.quorum.ExclusionMarker;
 import dev.tidemark.quorum.MetadataReplacement;
 import dev.tidemark.quorum.QuorumAddress;
 import dev.tidemark.quorum.QuorumVoter;
@@ -66,6 +67,10 @@ final class QuorumRecoverCommand extends StoppedNodeCommand {
       checks.requireNoProgress(survey.ask(controllers, brokers));
     }
     report.printLosses();
+    if (ExclusionMarker.read(node.metadataLogDir()).isPresent()) {
+      System.out.println(
+          "This node was shut out of a cluster that went on without it. Recover here only if all nodes of that cluster are gone for good.");
+    }
     requireConfirmation();
     MetadataReplacement.recover(
         node.metadataLogDir(),

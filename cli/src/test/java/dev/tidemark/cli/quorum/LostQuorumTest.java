@@ -2,6 +2,7 @@ package dev.tidemark.cli.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -75,10 +76,14 @@ class LostQuorumTest {
           .doesNotContain("no-controller", "broker-unresponsive", "lease-expired");
 
       assertThatThrownBy(() -> nodes.start(2)).hasMessageContaining("tidemark quorum rejoin");
+      nodes.kill(1);
+      String message = catchThrowable(() -> nodes.start(2)).getMessage();
+      assertThat(message).contains("the quorum was recovered on another node");
+      nodes.start(1);
       nodes
           .runOn(2, RECOVER + " --yes")
           .requireRejected(1, "already belongs to a recovered quorum");
-      nodes.runOn(2, REJOIN + " --yes").requireSuccess();
+      nodes.runOn(2, message.replaceFirst(".*'tidemark ([^']+)'.*", "$1")).requireSuccess();
       nodes.start(2);
       Await.until(
           "the second voter",

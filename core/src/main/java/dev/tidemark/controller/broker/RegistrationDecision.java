@@ -24,10 +24,9 @@ import org.apache.kafka.metadata.BrokerRegistration;
  * Decides BrokerRegistration (KIP-631). The broker epoch is the offset of the registration record.
  * A broker is registered as fenced, unless it runs in the controller's process (standalone).
  *
- * <p>A new incarnation is rejected while the previous one may be alive, unless they share a log
- * directory: only one process can lock a directory, so the previous one is dead. If the last
- * registered incarnation did not shut down cleanly, unsynced records may be lost. The broker is
- * then removed from the ISR and ELR (KIP-966), except in topics whose records it synced before
+ * <p>A new incarnation is rejected while the previous one may be alive ({@link Succession}). If the
+ * last registered incarnation did not shut down cleanly, unsynced records may be lost. The broker
+ * is then removed from the ISR and ELR (KIP-966), except in topics whose records it synced before
  * acknowledging them.
  */
 public final class RegistrationDecision {
@@ -69,18 +68,20 @@ public final class RegistrationDecision {
   public static Decision<Registered> decide(
       MetadataImage image,
       ElectionContext context,
+      Succession succession,
       BrokerRegistrationRequestData request,
       Function<MetadataImage, Long> nextOffset,
       long nowMs) {
     RegistrationRules.checkRequest(image, request);
+    RegistrationRules.checkNotReplaced(image, request);
     BrokerRegistration existing = image.cluster().broker(request.brokerId());
     if (existing != null) {
       if (existing.incarnationId().equals(request.incarnationId())) {
         return Decision.of(
             new Registered(existing.epoch(), false)); // a retry after a lost response
       }
-      checkDuplicate(context, existing, request, nowMs);
       checkIsLater(existing, request);
+      succession.check(existing, request, nextOffset.apply(image), nowMs);
       if (!SyncedTopicsField.get(request).isEmpty()) {
         context.liveness().onRecovering(existing.id(), nowMs);
       }
@@ -120,20 +121,6 @@ public final class RegistrationDecision {
           Errors.STALE_BROKER_EPOCH,
           "Broker %d has epoch %d, which this registration has not seen: it is from an earlier incarnation, or the broker must first catch up with the metadata."
               .formatted(existing.id(), existing.epoch()));
-    }
-  }
-
-  private static void checkDuplicate(
-      ElectionContext context,
-      BrokerRegistration existing,
-      BrokerRegistrationRequestData request,
-      long nowMs) {
-    boolean mayServe = !context.liveness().isLeaseExpired(existing.id(), nowMs);
-    if (mayServe && existing.directoryIntersection(request.logDirs()).isEmpty()) {
-      throw new RejectedException(
-          Errors.DUPLICATE_BROKER_REGISTRATION,
-          "Another broker with id %d is alive and has different log directories: give each broker its own node.id."
-              .formatted(existing.id()));
     }
   }
 

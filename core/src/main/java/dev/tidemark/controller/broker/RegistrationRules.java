@@ -2,6 +2,7 @@ package dev.tidemark.controller.broker;
 
 import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.RejectedException;
+import dev.tidemark.metadata.ReplacedDirectories;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,14 @@ public final class RegistrationRules {
     checkListeners(request);
     checkDirectories(image, request);
     checkFeatures(image, request);
+  }
+
+  /** The broker retries until it has fetched the replacement's record, which makes it exit. */
+  static void checkNotReplaced(MetadataImage image, BrokerRegistrationRequestData request) {
+    if (ReplacedDirectories.containsAny(image, request.brokerId(), request.logDirs())) {
+      throw new RejectedException(
+          Errors.DUPLICATE_BROKER_REGISTRATION, ReplacedDirectories.explain(request.brokerId()));
+    }
   }
 
   private static void checkListeners(BrokerRegistrationRequestData request) {

@@ -3,7 +3,9 @@ package dev.tidemark.controller.member;
 import dev.tidemark.controller.decision.Decision;
 import dev.tidemark.metadata.CordonedBrokers;
 import dev.tidemark.metadata.HealingConfig;
+import dev.tidemark.metadata.MoveKeys;
 import dev.tidemark.metadata.RejectedException;
+import dev.tidemark.metadata.ReplacedDirectories;
 import dev.tidemark.quorum.QuorumAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -12,9 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.DirectoryId;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.common.protocol.Errors;
@@ -22,6 +27,7 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.metadata.Replicas;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.jspecify.annotations.Nullable;
 
@@ -41,14 +47,14 @@ final class AdmissionDecision {
     this.quorum = quorum;
     this.request = request;
     this.node = request.node();
-    this.known = new KnownNodes(image, quorum);
+    this.known = new KnownNodes(image, quorum, image.cluster().brokers());
   }
 
   /** {@code properties} is the content of the controller's server.properties. */
   Decision<Admission> decide(Map<String, String> properties) {
     try {
       requireValid();
-      int id = chooseId();
+      int id = chooseId(known);
       boolean replaces = known.contains(id);
       if (replaces && quorum.all().noneMatch(replica -> replica.id() == id && replica.is(node))) {
         requireReplaceable(id);
@@ -69,15 +75,15 @@ final class AdmissionDecision {
     }
   }
 
-  private int chooseId() {
+  private int chooseId(KnownNodes nodes) {
     Optional<Integer> atOwnAddress =
         node.addressesByRole().values().stream()
-            .flatMap(address -> known.find(address.text()).stream())
+            .flatMap(address -> nodes.find(address.text()).stream())
             .findFirst();
     if (!request.replaces().isEmpty()) {
       // The dead node's address is forgotten once it has been replaced.
       int id =
-          known
+          nodes
               .find(request.replaces())
               .or(() -> atOwnAddress)
               .orElseThrow(
@@ -95,9 +101,9 @@ final class AdmissionDecision {
     if (node.id() < 0) {
       int preferred = request.preferredId();
       return atOwnAddress.orElse(
-          preferred < 0 || known.contains(preferred) ? known.nextId() : preferred);
+          preferred < 0 || nodes.contains(preferred) ? nodes.nextId() : preferred);
     }
-    if (known.contains(node.id())
+    if (nodes.hasAddress(node.id())
         && !atOwnAddress.equals(Optional.of(node.id()))
         && request.keptDirectories().isEmpty()) {
       throw rejected(
@@ -133,11 +139,23 @@ final class AdmissionDecision {
     SortedSet<String> waiting = partitionsWaitingFor(id);
     if (!waiting.isEmpty()) {
       throw rejected(
-          "only the disk of node %1$d has all records of %2$s%3$s. Mount that disk if it still exists. To give those records up, run 'tidemark broker unregister %1$d' and start this node with '--replace %1$d'"
+          "only the disk of node %1$d has all records of %2$s%3$s. Mount that disk if it still exists. To give those records up, run 'tidemark broker unregister %1$d --disk-lost' and start this node %4$s"
               .formatted(
                   id,
                   waiting.first(),
-                  waiting.size() == 1 ? "" : " and " + (waiting.size() - 1) + " more"));
+                  waiting.size() == 1 ? "" : " and " + (waiting.size() - 1) + " more",
+                  isRecognizedOnceUnregistered(id) ? "again" : "with '--replace " + id + "'"));
+    }
+  }
+
+  /** Whether the same request would still get this id. A pod cannot be given another option. */
+  private boolean isRecognizedOnceUnregistered(int id) {
+    Map<Integer, BrokerRegistration> others = new TreeMap<>(image.cluster().brokers());
+    others.remove(id);
+    try {
+      return chooseId(new KnownNodes(image, quorum, others)) == id;
+    } catch (RejectedException e) {
+      return false;
     }
   }
 
@@ -178,8 +196,14 @@ final class AdmissionDecision {
                 node.isSpare())
             .toRecord());
     if (image.cluster().broker(id) == null && CordonedBrokers.contains(image, id)) {
-      records.add(config(String.valueOf(id), CordonedBrokers.KEY, null)); // left by its retirement
+      // Both are left by its retirement.
+      records.add(config(String.valueOf(id), CordonedBrokers.KEY, null));
+      records.add(config(String.valueOf(id), MoveKeys.RETIRED, null));
     }
+    List<Uuid> current = new ArrayList<>(request.keptDirectories());
+    current.add(node.directoryId());
+    ReplacedDirectories.valueAfter(image, id, formerDirectories(id), current)
+        .ifPresent(ids -> records.add(config("", ReplacedDirectories.key(id), ids)));
     String grow = HealingConfig.GROW_INTERNAL_TOPICS;
     var cluster = new ConfigResource(ConfigResource.Type.BROKER, "");
     if (!properties.containsKey(grow)
@@ -187,6 +211,22 @@ final class AdmissionDecision {
       records.add(config("", grow, "true"));
     }
     return records;
+  }
+
+  /** Every log directory that the cluster knows this node by, even if it was unregistered. */
+  private Stream<Uuid> formerDirectories(int id) {
+    return Stream.of(
+            Stream.ofNullable(image.cluster().broker(id))
+                .flatMap(broker -> broker.directories().stream()),
+            Stream.ofNullable(Member.allIn(image).get(id)).map(Member::directoryId),
+            quorum.all().filter(one -> one.id() == id).map(QuorumProgress.Replica::directoryId),
+            image.topics().topicsById().values().stream()
+                .flatMap(topic -> topic.partitions().values().stream())
+                .filter(partition -> Replicas.contains(partition.replicas, id))
+                .map(partition -> partition.directory(id)))
+        .flatMap(ids -> ids)
+        .filter(directoryId -> !DirectoryId.reserved(directoryId))
+        .sorted();
   }
 
   private static ApiMessageAndVersion config(String broker, String key, @Nullable String value) {

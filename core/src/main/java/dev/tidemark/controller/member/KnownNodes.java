@@ -1,13 +1,16 @@
 package dev.tidemark.controller.member;
 
+import dev.tidemark.metadata.MoveKeys;
 import dev.tidemark.quorum.QuorumAddress;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -18,13 +21,15 @@ import org.apache.kafka.metadata.BrokerRegistration;
 /** Every node id that the cluster has a trace of, and the addresses that go with it. */
 final class KnownNodes {
   private final NavigableSet<Integer> ids = new TreeSet<>();
+  private final Set<Integer> located = new HashSet<>();
   private final Map<String, Integer> byAddress = new HashMap<>();
 
-  KnownNodes(MetadataImage image, QuorumProgress quorum) {
+  /** {@code brokers} stand in for the registrations of the image. */
+  KnownNodes(MetadataImage image, QuorumProgress quorum, Map<Integer, BrokerRegistration> brokers) {
     for (Member member : Member.allIn(image).values()) {
       ids.add(member.id());
       // A registration has the current address, and the node may have moved since it joined.
-      BrokerRegistration broker = image.cluster().broker(member.id());
+      BrokerRegistration broker = brokers.get(member.id());
       boolean hasMoved =
           broker != null
               && broker.directories().contains(member.directoryId())
@@ -33,11 +38,14 @@ final class KnownNodes {
         member.addressesByRole().values().forEach(address -> add(address, member.id()));
       }
     }
-    image.cluster().brokers().values().stream()
+    brokers.values().stream()
         .sorted(Comparator.comparingLong(BrokerRegistration::epoch))
         .forEach(broker -> addresses(broker).forEach(address -> add(address, broker.id())));
     quorum.addresses().forEach((id, address) -> add(address, id));
+    ids.addAll(MoveKeys.retiredIds(image)); // their machines may boot again
     quorum.all().forEach(replica -> ids.add(replica.id()));
+    quorum.voters().forEach(voter -> located.add(voter.id()));
+    quorum.all().filter(QuorumProgress.Replica::isFetching).forEach(one -> located.add(one.id()));
     for (TopicImage topic : image.topics().topicsById().values()) {
       topic
           .partitions()
@@ -52,11 +60,17 @@ final class KnownNodes {
 
   private void add(QuorumAddress address, int id) {
     ids.add(id);
+    located.add(id);
     byAddress.put(address.text().toLowerCase(Locale.ROOT), id);
   }
 
   boolean contains(int id) {
     return ids.contains(id);
+  }
+
+  /** False for an unregistered broker that was formatted by hand: only its replicas are left. */
+  boolean hasAddress(int id) {
+    return located.contains(id);
   }
 
   /** The node with this id or address. */

@@ -4,6 +4,7 @@ import dev.tidemark.controller.config.ControllerConfig;
 import dev.tidemark.env.Randomness;
 import dev.tidemark.metadata.CordonedBrokers;
 import dev.tidemark.metadata.DefaultReplicationFactor;
+import dev.tidemark.metadata.MoveKeys;
 import dev.tidemark.metadata.RejectedException;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Random;
-import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.metadata.PartitionRecord;
@@ -89,9 +89,9 @@ public final class TopicPlacement {
     }
   }
 
-  /** The brokers by id, without the cordoned ones unless the partitions need them. */
+  /** The brokers by id, without retired ones, and without cordoned ones unless they are needed. */
   private static List<BrokerRegistration> candidates(MetadataImage image, int replicationFactor) {
-    List<BrokerRegistration> all = List.copyOf(new TreeMap<>(image.cluster().brokers()).values());
+    List<BrokerRegistration> all = MoveKeys.brokersInUse(image);
     List<BrokerRegistration> open =
         all.stream().filter(broker -> !CordonedBrokers.contains(image, broker.id())).toList();
     return open.size() >= replicationFactor && open.stream().anyMatch(TopicPlacement::isAlive)

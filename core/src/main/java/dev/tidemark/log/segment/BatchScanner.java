@@ -171,7 +171,7 @@ public sealed class BatchScanner permits BatchCursor {
   }
 
   /** Whether the fault is that the data ends inside a batch. */
-  boolean isTorn() {
+  public boolean isTorn() {
     return isTorn;
   }
 }

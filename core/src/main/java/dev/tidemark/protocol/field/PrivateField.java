@@ -215,7 +215,7 @@ public enum PrivateField {
       10_141,
       Release.FOURTH,
       "FetchRequest FetchResponse",
-      "request: empty; response: int32 node id, uuid directory id, int8 is leader, int32 last epoch, int64 end offset",
+      "request: empty, or a random int64; response: int32 node id, uuid directory id, int8 is leader, int32 last epoch, int64 end offset",
       "On the controller listener: the state of a controller's metadata log, for `quorum recover`."),
 
   // --- transactions ---

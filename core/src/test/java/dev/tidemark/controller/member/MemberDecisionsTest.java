@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.tidemark.controller.decision.Decision;
 import dev.tidemark.metadata.CordonedBrokers;
 import dev.tidemark.metadata.HealingConfig;
+import dev.tidemark.metadata.MoveKeys;
+import dev.tidemark.metadata.ReplacedDirectories;
 import dev.tidemark.quorum.QuorumAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,6 +74,26 @@ class MemberDecisionsTest {
     configure("2", CordonedBrokers.KEY, CordonedBrokers.ALL);
     admit(2, 2, "");
     assertThat(CordonedBrokers.contains(image, 2)).isFalse();
+  }
+
+  @Test
+  void aNewNodeDoesNotGetTheIdOfARetiredOne() {
+    configure("2", CordonedBrokers.KEY, CordonedBrokers.ALL);
+    configure("2", MoveKeys.RETIRED, "true");
+
+    assertThat(admit(7, NONE, "").nodeId()).isEqualTo(3);
+  }
+
+  @Test
+  void everyEarlierDiskOfANodeIsReplacedButNotItsPresentOne() {
+    admit(2, NONE, "");
+    admit(3, NONE, "2");
+    admit(4, NONE, "2");
+    admit(4, NONE, "2");
+
+    assertThat(Stream.of(2, 3, 4))
+        .filteredOn(host -> ReplacedDirectories.containsAny(image, 2, List.of(new Uuid(1, host))))
+        .containsExactly(2, 3);
   }
 
   @Test

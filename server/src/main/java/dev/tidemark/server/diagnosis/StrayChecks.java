@@ -32,7 +32,7 @@ final class StrayChecks {
             "stray-directory",
             "broker " + brokerId,
             problem,
-            "Delete the directory if its topic was deleted or its replica moved. Otherwise metadata was lost, and it may hold the only copy of the records.",
+            "The broker deletes a moved replica once its partition is in sync and has all of its records. One that stays may hold the only copy of some; the broker's log says why. Delete the directory if its topic was deleted, or if you can do without them.",
             "tidemark topic list")
         .groupedBy(brokerId);
   }

@@ -112,7 +112,7 @@ class NodeJoinTest {
         .hasMessageContaining("only the disk of node 1 has all records of t-0");
     try (Admin admin = Admin.create(client(2))) {
       admin.unregisterBroker(1).all().get();
-      assertThat(nodes.start(1, rejoin, "tidemark.replace=1")).isEqualTo(1);
+      assertThat(nodes.start(1, rejoin)).isEqualTo(1);
       nodes.awaitVoters(admin, 1, 2, 3, 4, 5);
     }
   }
