@@ -129,6 +129,7 @@ class ReplicaPlacementTest {
     cluster.reassign("t", List.of(2, 3));
     cluster.await(() -> cluster.isr("t").equals(List.of(2, 3)));
     cluster.broker(3).kill();
+    cluster.await(() -> cluster.isr("t").equals(List.of(2)));
     cluster.broker(1).start();
     cluster.runForMs(20_000);
     assertThat(cluster.broker(1).metadataLogDir().list()).anyMatch(name -> name.endsWith("-stray"));
