@@ -46,7 +46,9 @@ public final class ReplacedDirectories {
 
   private static List<String> of(MetadataImage image, int nodeId) {
     String value = MoveKeys.ofCluster(image).get(key(nodeId));
-    return value == null ? List.of() : Arrays.stream(value.split(",")).map(String::strip).toList();
+    return value == null
+        ? List.of()
+        : Arrays.stream(value.split(",", -1)).map(String::strip).toList();
   }
 
   /** The config's value once {@code current} have replaced {@code former}; empty if unchanged. */
