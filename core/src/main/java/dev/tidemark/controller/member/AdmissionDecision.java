@@ -202,8 +202,11 @@ final class AdmissionDecision {
     }
     List<Uuid> current = new ArrayList<>(request.keptDirectories());
     current.add(node.directoryId());
-    ReplacedDirectories.valueAfter(image, id, formerDirectories(id), current)
-        .ifPresent(ids -> records.add(config("", ReplacedDirectories.key(id), ids)));
+    // A disk that the node already has replaces nothing, so its other directories stay valid.
+    if (formerDirectories(id).noneMatch(node.directoryId()::equals)) {
+      ReplacedDirectories.valueAfter(image, id, formerDirectories(id), current)
+          .ifPresent(ids -> records.add(config("", ReplacedDirectories.key(id), ids)));
+    }
     String grow = HealingConfig.GROW_INTERNAL_TOPICS;
     var cluster = new ConfigResource(ConfigResource.Type.BROKER, "");
     if (!properties.containsKey(grow)

@@ -97,6 +97,15 @@ class MemberDecisionsTest {
   }
 
   @Test
+  void aRequestFromTheNodesOwnDiskReplacesNoneOfItsDirectories() {
+    List<Uuid> directories = List.of(new Uuid(1, 2), new Uuid(5, 5));
+    apply(new RegisterBrokerRecord().setBrokerId(2).setFenced(true).setLogDirs(directories));
+
+    assertThat(admit(2, NONE, "2").nodeId()).isEqualTo(2);
+    assertThat(ReplacedDirectories.containsAny(image, 2, directories)).isFalse();
+  }
+
+  @Test
   void onlyAJoinedNodeThatServesAndIsNotCordonedIsASpare() {
     for (int id = 2; id <= 5; id++) {
       if (id != 5) {
