@@ -99,6 +99,7 @@ class MemberDecisionsTest {
   @Test
   void aRequestFromTheNodesOwnDiskReplacesNoneOfItsDirectories() {
     List<Uuid> directories = List.of(new Uuid(1, 2), new Uuid(5, 5));
+    admit(2, NONE, "");
     apply(new RegisterBrokerRecord().setBrokerId(2).setFenced(true).setLogDirs(directories));
 
     assertThat(admit(2, NONE, "2").nodeId()).isEqualTo(2);
