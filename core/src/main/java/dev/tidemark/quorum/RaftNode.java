@@ -507,6 +507,16 @@ final class RaftNode {
         .orElse(null);
   }
 
+  /** The address at which the other voters call this one; empty unless it is one of several. */
+  Optional<QuorumAddress> storedAddress() {
+    return SeededRaftClient.isOnlyVoter(client)
+            || !SeededRaftClient.isVoter(client, config.nodeId(), config.directoryId())
+        ? Optional.empty()
+        : client
+            .voterNode(config.nodeId(), listenerName)
+            .map(node -> new QuorumAddress(node.host(), node.port()));
+  }
+
   RaftRequestChecks requestChecks() {
     return new RaftRequestChecks(
         config.nodeId(),

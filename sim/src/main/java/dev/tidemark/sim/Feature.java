@@ -23,6 +23,8 @@ public enum Feature {
   QUORUM_RECOVERY,
   /** The metadata log starts with voter addresses at which nothing listens. */
   MOVED_VOTERS,
+  /** The run ends with a disk that is cloned, moved or replaced, or that returns after a move. */
+  RETURNING_DISKS,
   /** Partitions expire transactional producers between their transactions. */
   EXPIRING_PRODUCERS,
   /** A compacted topic whose tombstones expire. */
