@@ -82,12 +82,12 @@ public final class ClusterConfig {
   /** The controllers according to the configs. Those of {@link #join} may be any nodes. */
   public ListedControllers listedControllers() {
     JoinConfig join = join();
+    List<QuorumAddress> voters =
+        staticVoters().stream().map(voter -> requireNonNull(voter.address())).toList();
     return new ListedControllers(
-        Stream.concat(
-                bootstrapServers().stream(),
-                staticVoters().stream().map(voter -> requireNonNull(voter.address())))
-            .toList(),
-        Stream.concat(join.founders().stream(), join.peers().stream())
+        bootstrapServers(),
+        Stream.of(voters, join.founders(), join.peers())
+            .flatMap(List::stream)
             .map(QuorumAddress::host)
             .toList());
   }

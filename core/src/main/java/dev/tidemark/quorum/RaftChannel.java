@@ -243,7 +243,7 @@ final class RaftChannel implements NetworkChannel {
       this.request = request;
       this.api = ApiKeys.forId(request.data().apiKey());
       this.future = future;
-      this.routed = locator.route(addressOf(request.destination()));
+      this.routed = locator.route(request.destination().id(), addressOf(request.destination()));
       this.peer = peer(routed);
     }
 

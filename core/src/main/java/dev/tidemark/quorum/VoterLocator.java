@@ -30,7 +30,7 @@ final class VoterLocator {
   private final Dialer dialer;
   private final Shard shard;
   private final Map<QuorumAddress, Candidate> candidates = new LinkedHashMap<>();
-  private final Map<QuorumAddress, QuorumAddress> foundByStored = new LinkedHashMap<>();
+  private final Map<QuorumAddress, Candidate> foundByStored = new LinkedHashMap<>();
   private Function<ControllerStatus, Optional<QuorumAddress>> storedAddress =
       status -> Optional.empty();
 
@@ -45,22 +45,22 @@ final class VoterLocator {
     storedAddress = lookup;
   }
 
-  /** Where to send a request that Raft has addressed to {@code stored}. */
-  QuorumAddress route(QuorumAddress stored) {
-    return foundByStored.getOrDefault(stored, stored);
+  /**
+   * Where to send a request that Raft has addressed to {@code stored}. Another node may have that
+   * address by now; a bootstrap server has a negative id.
+   */
+  QuorumAddress route(int nodeId, QuorumAddress stored) {
+    Candidate found = foundByStored.get(stored);
+    return found != null && (nodeId < 0 || nodeId == found.nodeId) ? found.address : stored;
   }
 
   /** Looks for the voter with this address, unless the configs have that address too. */
   void search(QuorumAddress stored) {
-    if (!isListed(stored)) {
+    if (!config.listed().contains(stored)) {
       config.listed().candidates(stored.port()).stream()
           .filter(address -> !address.equals(config.address()))
           .forEach(address -> candidates.computeIfAbsent(address, Candidate::new).ask());
     }
-  }
-
-  private boolean isListed(QuorumAddress address) {
-    return config.listed().candidates(address.port()).contains(address);
   }
 
   void close() {
@@ -71,6 +71,7 @@ final class VoterLocator {
   private final class Candidate implements PeerConnection.ResponseHandler {
     private final QuorumAddress address;
     private final PeerConnection connection;
+    private int nodeId;
     private long nextRequestMs = Long.MIN_VALUE;
 
     Candidate(QuorumAddress address) {
@@ -95,17 +96,19 @@ final class VoterLocator {
 
     @Override
     public void onResponse(ApiMessage response) {
+      var reported = Optional.ofNullable(ControllerStatus.of(response));
+      reported.ifPresent(status -> nodeId = status.nodeId());
       QuorumAddress stored =
-          Optional.ofNullable(ControllerStatus.of(response))
+          reported
               .filter(status -> status.nodeId() != config.nodeId())
               .flatMap(storedAddress)
-              .filter(old -> !isListed(old))
+              .filter(old -> !old.equals(address) && !config.listed().contains(old))
               .orElse(null);
-      if (stored != null && address.equals(foundByStored.get(stored))) {
+      if (stored != null && equals(foundByStored.get(stored))) {
         return;
       }
       forget();
-      if (stored != null && foundByStored.putIfAbsent(stored, address) == null) {
+      if (stored != null && foundByStored.putIfAbsent(stored, this) == null) {
         LOG.info("The voter that is stored as {} responds at {}", stored.text(), address.text());
       }
     }
@@ -116,7 +119,7 @@ final class VoterLocator {
     }
 
     private void forget() {
-      foundByStored.values().removeIf(address::equals);
+      foundByStored.values().removeIf(this::equals);
     }
   }
 }
