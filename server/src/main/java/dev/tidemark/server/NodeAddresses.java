@@ -80,7 +80,10 @@ public final class NodeAddresses {
                     "from " + SupportedConfigs.CONTROLLER_QUORUM_VOTERS.name()));
   }
 
-  /** The only host in a list without ids that is this machine, and has one of this node's ports. */
+  /**
+   * The only host in a list without ids that is this machine, and has one of this node's ports. A
+   * list of one is often a name for all nodes, such as a service, which may resolve to any of them.
+   */
   private Optional<Advertised> asPeer(ListenerAddress configured) {
     for (var key :
         List.of(
@@ -95,7 +98,7 @@ public final class NodeAddresses {
               .distinct()
               .filter(host -> isMeantForPeers(host, listed) && hosts.isThisMachine(host))
               .toList();
-      if (own.size() == 1) {
+      if (own.size() == 1 && listed.size() > 1) {
         return Optional.of(new Advertised(configured.withHost(own.get(0)), "from " + key.name()));
       }
     }

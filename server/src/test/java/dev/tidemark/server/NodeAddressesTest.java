@@ -63,6 +63,8 @@ class NodeAddressesTest {
           debian:9093    | tidemark.form=a:9093,debian:9093
           me:9093        | controller.quorum.bootstrap.servers=me:9093,b:9093
           c0ffee:9093    | controller.quorum.bootstrap.servers=me:9093,alias:9093
+          c0ffee:9093    | controller.quorum.bootstrap.servers=alias:9093
+          c0ffee:9093    | tidemark.join=alias:9092
           me:9093        | tidemark.join=a:9092 advertised.listeners=PLAINTEXT://me:9092
           c0ffee:9093    | tidemark.join=a:9092 advertised.listeners=PLAINTEXT://proxy:9092
           c0ffee:9093    | tidemark.join=a:9092 advertised.listeners=PLAINTEXT://localhost:9092
