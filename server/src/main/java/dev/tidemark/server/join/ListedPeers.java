@@ -6,6 +6,7 @@ import dev.tidemark.logdir.LogDirIdentity;
 import dev.tidemark.quorum.QuorumAddress;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -66,8 +67,8 @@ public final class ListedPeers implements AutoCloseable {
         Peer peer = calls.identify(address);
         if (peer instanceof Peer.Unreachable unreachable) {
           throw rejected(
-              "%s ran a separate cluster at an earlier start, and does not respond now (%s)"
-                  .formatted(stored, unreachable.reason()));
+              "%s ran a separate cluster at an earlier start, and does not respond now (%s). If that cluster is gone for good, delete %s"
+                  .formatted(stored, unreachable.reason(), Path.of(logDir.path(), FILE)));
         } else if (peer instanceof Peer.Cluster cluster && isSeparate(address, cluster)) {
           throw reject(address, cluster);
         }
@@ -110,13 +111,16 @@ public final class ListedPeers implements AutoCloseable {
   }
 
   private List<QuorumAddress> others(Stream<QuorumAddress> listed) {
-    return listed.distinct().filter(address -> !address.equals(own.controller())).toList();
+    return listed.distinct().filter(address -> !own.contains(address)).toList();
   }
 
-  /** Single servers may have been formatted with one id. Each then has a quorum of its own. */
+  /**
+   * Single servers may have been formatted with one id. Each then has a quorum of its own. The
+   * address may be that of a client listener.
+   */
   private boolean isSeparate(QuorumAddress address, Peer.Cluster cluster) {
     return !cluster.id().equals(clusterId)
-        || (cluster.controllers().contains(address)
+        || (cluster.controllers().stream().anyMatch(one -> one.host().equals(address.host()))
             && cluster.controllers().stream().noneMatch(one -> one.equals(own.controller())));
   }
 

@@ -27,6 +27,14 @@ record OwnAddresses(BrokerConfig config, NodeAddresses addresses) {
         .orElse(null);
   }
 
+  /** Whether this node advertises the address, on its controller listener or a client listener. */
+  boolean contains(QuorumAddress address) {
+    return address.equals(controller())
+        || config.listeners().stream()
+            .map(listener -> addresses.advertised(listener.name()))
+            .anyMatch(own -> own.host().equals(address.host()) && own.port() == address.port());
+  }
+
   private static QuorumAddress of(ListenerAddress advertised) {
     if (advertised.port() == 0) {
       throw new InvalidConfigException(

@@ -8,6 +8,7 @@ import dev.tidemark.server.node.FormatOptions;
 import dev.tidemark.testing.Await;
 import dev.tidemark.testing.LogLines;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -88,6 +89,34 @@ class SeparateClustersTest {
     try (Admin admin = admin(other)) {
       assertThat(admin.listTopics().names().get()).containsOnly("of-" + out);
     }
+  }
+
+  @Test
+  void aClientAddressRevealsAClusterWithTheSameIdAndTheRemedyNeedsNoFounder() throws Exception {
+    runAlone(1, "the-same-id");
+    runAlone(2, "the-same-id");
+    String join = "tidemark.join=" + nodes.client(1) + "," + nodes.client(2);
+    nodes.start(1, join);
+    assertThatThrownBy(() -> nodes.start(2, join)).hasMessageContaining("with the same id");
+
+    // An empty node that is no founder opens no port, so it cannot show that it was emptied.
+    nodes.loseDisk(1);
+    Path conflict = nodes.disk(2).resolve("tidemark-separate-cluster");
+    assertThatThrownBy(() -> nodes.start(2, join)).hasMessageContaining("delete " + conflict);
+    Files.delete(conflict);
+
+    assertThat(nodes.start(2, join)).isOne();
+    assertThat(nodes.start(1, join)).isEqualTo(2);
+  }
+
+  @Test
+  void aNodeThatIsListedUnderItsFormerNameIsNotItsOwnSeparateCluster() throws Exception {
+    runAlone(1, null);
+    String renamed = nodes.controller(1).replace("127.0.0.1", "localhost");
+
+    assertThat(
+            nodes.start(1, bothIn("tidemark.form"), "advertised.listeners=CONTROLLER://" + renamed))
+        .isOne();
   }
 
   @Test
