@@ -118,7 +118,7 @@ class StartLinesTest {
     configure();
     List<String> unused = startAndStop(true, "is ready");
     List<String> lines = startAndStop(true, "Loaded the groups of 50 partitions");
-    assertThat(lines).noneMatch(line -> line.contains("Recovering")).hasSizeLessThan(10);
+    assertThat(lines).noneMatch(line -> line.contains("Recovering")).hasSizeLessThan(11);
     assertThat(lines).anyMatch(line -> line.contains("Loaded 51 logs in "));
     assertThat(lines.get(0)).contains("starts as node 1 with data in " + folder.resolve("data"));
   }

@@ -12,9 +12,13 @@ import dev.tidemark.log.segment.Segment;
 /** Keeps new readers from choosing their own checks. */
 @AnalyzeClasses(packages = "dev.tidemark", importOptions = CoreClasses.class)
 class BatchReadersTest {
-  /** Recovery, repair, and the searches that must give a result for a damaged segment. */
+  /**
+   * Recovery, repair, and the searches that must give a result for a damaged or unrecovered
+   * segment.
+   */
   private static final String EXPECT_DAMAGE =
-      "dev.tidemark.log.(check..*|segment..*|cleaner.SwapFiles|LogRecovery|ProducerReplay|Synced.*)";
+      "dev.tidemark.log.(check..*|segment..*|cleaner.SwapFiles|LogRecovery|ProducerReplay|Synced.*)"
+          + "|dev.tidemark.logdir.StrayReplica";
 
   @ArchTest
   static final ArchRule STORED_BATCHES_ARE_READ_THROUGH_THE_CURSOR =

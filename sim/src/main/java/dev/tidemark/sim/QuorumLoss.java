@@ -127,6 +127,8 @@ final class QuorumLoss {
     cluster.await("the old quorum to go on", () -> driver.state(2, "orders").isr.length == 2);
     requireEqual("a write on the old side", driver.produce(2, "orders", "old side"), Errors.NONE);
     raiseEpochOfOldQuorum();
+    // The lost tail needs these records to survive the power losses below.
+    List.of(2, 3).forEach(id -> cluster.node(id).machine().disk().writeBack());
     require("no metadata from the old quorum", driver.image(4).isEmpty());
     driver.startNode(1);
     cluster.awaitReady();

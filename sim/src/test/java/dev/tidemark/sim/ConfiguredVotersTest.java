@@ -71,13 +71,13 @@ class ConfiguredVotersTest {
             .toList();
     for (ClusterNode node : cluster.all()) {
       reformat(node, new InitialVoters.Listed("CONTROLLER", stored));
-      node.start();
     }
+    cluster.node(1).start(); // a majority would find each other at the configured addresses
     cluster.scheduler.runForMs(9_000);
 
     assertThat(cluster.node(1).failures())
         .singleElement()
         .asString()
-        .contains("1@n1:7000,2@n2:7000,3@n3:7000", "n2:9093", "one voter at a time");
+        .contains("1@n1:7000,2@n2:7000,3@n3:7000", "n2:9093", "list the current addresses");
   }
 }

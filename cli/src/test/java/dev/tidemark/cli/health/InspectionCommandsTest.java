@@ -113,6 +113,17 @@ class InspectionCommandsTest {
   }
 
   @Test
+  void theCommandForAFutureTimestampRuns() throws Exception {
+    report(
+        "overdue", List.of(new OverdueRemoval("orders", 0, false, 7_200_000, "FUTURE_TIMESTAMP")));
+    String line = remedies.printed("removal-overdue", "topic delete-records");
+
+    nodes
+        .run(line.replace("TOPIC", "orders").replace("PARTITION", "0").replace("OFFSET", "0"))
+        .requireSuccess();
+  }
+
+  @Test
   void theCommandsForWrongReplicasRun() throws Exception {
     report("damage", List.of(Map.of("topic", "orders")));
     report(

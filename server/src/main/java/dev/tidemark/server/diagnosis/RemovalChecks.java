@@ -68,7 +68,7 @@ final class RemovalChecks {
       case FUTURE_TIMESTAMP ->
           new Advice(
               "its oldest segment has a timestamp far in the future.",
-              "Delete that segment's records with 'tidemark topic delete-records', and lower message.timestamp.after.max.ms.");
+              "Delete that segment's records with 'tidemark topic delete-records TOPIC -p PARTITION --before OFFSET', and lower message.timestamp.after.max.ms.");
       case CLEANER_DISABLED ->
           new Advice(
               "the broker has log.cleaner.enable=false.",
