@@ -480,7 +480,7 @@ final class ClusterControl {
       BrokerRegistration broker = loop.image().cluster().broker(request.brokerId());
       boolean isCurrent = broker != null && broker.epoch() == request.brokerEpoch();
       if (isCurrent) {
-        succession.onHeartbeat(broker, arrivedMs);
+        succession.onHeartbeat(broker, request.wantShutDown(), arrivedMs);
       }
       // A request with an older metadata offset may be a delayed copy from before the broker was
       // unfenced.
@@ -551,6 +551,10 @@ final class ClusterControl {
       if (registered.isNew()) {
         context.liveness().onRegistered(brokerId, epoch, config.standalone(), clock.monotonicMs());
         context.handovers().onStopped(brokerId);
+        BrokerRegistration broker = loop.image().cluster().broker(brokerId);
+        if (broker != null) {
+          succession.onRegistered(broker, clock.monotonicMs());
+        }
       }
       reply.succeed(epoch);
       electReady();

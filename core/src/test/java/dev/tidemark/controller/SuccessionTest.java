@@ -77,6 +77,24 @@ class SuccessionTest {
   }
 
   @Test
+  void aBrokerKeepsItsIdUntilItsFirstHeartbeatIsDue() {
+    cluster.restartUncleanly(1).get();
+    var copy = elsewhere(cluster.registration(1));
+    assertThat(register(copy)).isEqualTo(Errors.DUPLICATE_BROKER_REGISTRATION);
+    cluster.advance(SESSION_MS, 2);
+    assertThat(register(copy)).isEqualTo(Errors.NONE);
+  }
+
+  @Test
+  void anotherAddressDoesNotWaitForABrokerThatWasStoppedWhileItOpenedItsLogs() {
+    cluster.restartUncleanly(1).get();
+    cluster.roundTrip(cluster.heartbeat(1).setWantFence(true));
+    cluster.roundTrip(cluster.heartbeat(1).setWantFence(true).setWantShutDown(true));
+    assertThat(register(elsewhere(cluster.registrationAfterCleanShutdown(1))))
+        .isEqualTo(Errors.NONE);
+  }
+
+  @Test
   void theOriginalGetsItsIdBackFromASnapshotThatPassedForAReboot() {
     var original = cluster.registrationAfterCleanShutdown(1);
     var snapshot = cluster.registrationAfterPowerLoss(1);

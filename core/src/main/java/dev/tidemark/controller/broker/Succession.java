@@ -31,6 +31,9 @@ public final class Succession {
   /** Until when each fenced broker counts as running. It has no lease to show that. */
   private final Map<Integer, Long> fencedAliveUntilMs = new HashMap<>();
 
+  /** The same for each broker that has registered, and has yet to send a heartbeat. */
+  private final Map<Integer, Long> unheardAliveUntilMs = new HashMap<>();
+
   private final Map<Integer, Long> disconnectedEpochs = new HashMap<>();
   private final Map<Integer, PresumedDead> presumedDead = new HashMap<>();
 
@@ -44,11 +47,18 @@ public final class Succession {
     this.context = context;
   }
 
-  /** Call once a heartbeat is decided. */
-  public void onHeartbeat(BrokerRegistration broker, long nowMs) {
+  /** Call once a new registration has committed. */
+  public void onRegistered(BrokerRegistration broker, long nowMs) {
+    unheardAliveUntilMs.put(broker.id(), nowMs + context.liveness().sessionMs(broker));
+  }
+
+  /** Call once a heartbeat is decided. A fenced broker that wants to shut down does so at once. */
+  public void onHeartbeat(BrokerRegistration broker, boolean wantsShutDown, long nowMs) {
     disconnectedEpochs.remove(broker.id());
+    unheardAliveUntilMs.remove(broker.id());
+    boolean staysFenced = broker.fenced() && !wantsShutDown;
     fencedAliveUntilMs.put(
-        broker.id(), broker.fenced() ? nowMs + context.liveness().sessionMs(broker) : nowMs);
+        broker.id(), staysFenced ? nowMs + context.liveness().sessionMs(broker) : nowMs);
   }
 
   /** Call when the connection that carries a broker's heartbeats has closed. */
@@ -86,6 +96,7 @@ public final class Succession {
     // A new controller assumes a lease even for a fenced broker. That must not delay a start from a
     // backup, or after a quorum recovery.
     if (nowMs < fencedAliveUntilMs.getOrDefault(id, nowMs)
+        || (!isAtOwnAddress && nowMs < unheardAliveUntilMs.getOrDefault(id, nowMs))
         || (hasLease && !(isAtOwnAddress && existing.fenced()))) {
       throw waitOrStayOut(existing, request.incarnationId(), nextOffset);
     }
