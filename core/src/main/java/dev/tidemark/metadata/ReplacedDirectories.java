@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -24,6 +25,14 @@ public final class ReplacedDirectories {
 
   public static String key(int nodeId) {
     return KEY_PREFIX + nodeId;
+  }
+
+  /** AlterConfigs replaces all of a resource's configs, but its callers have not set these. */
+  public static void keepOmitted(
+      Map<String, String> current, Map<String, @Nullable String> proposed) {
+    current.keySet().stream()
+        .filter(name -> name.startsWith(KEY_PREFIX))
+        .forEach(name -> proposed.putIfAbsent(name, current.get(name)));
   }
 
   /** The definition of one of these keys; null for any other name. */

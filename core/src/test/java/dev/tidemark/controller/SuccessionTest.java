@@ -8,6 +8,8 @@ import dev.tidemark.metadata.DefaultReplicationFactor;
 import dev.tidemark.metadata.MoveKeys;
 import dev.tidemark.metadata.ReplacedDirectories;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.AlterConfigsRequestData;
+import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
@@ -111,6 +113,30 @@ class SuccessionTest {
     String directory = ControlledCluster.directoryId(1).toString();
     cluster.setConfig(ConfigResource.Type.BROKER, "", ReplacedDirectories.key(1), directory);
     cluster.failOver();
+    assertThat(register(cluster.registrationAfterCleanShutdown(1)))
+        .isEqualTo(Errors.DUPLICATE_BROKER_REGISTRATION);
+  }
+
+  @Test
+  void aReplacedDiskStaysOutWhenAlterConfigsReplacesTheClustersConfigs() {
+    String directory = ControlledCluster.directoryId(1).toString();
+    cluster.setConfig(ConfigResource.Type.BROKER, "", ReplacedDirectories.key(1), directory);
+    var resource =
+        new AlterConfigsRequestData.AlterConfigsResource()
+            .setResourceType(ConfigResource.Type.BROKER.id())
+            .setResourceName("");
+    resource
+        .configs()
+        .add(
+            new AlterConfigsRequestData.AlterableConfig()
+                .setName("min.insync.replicas")
+                .setValue("1"));
+    var request = new AlterConfigsRequestData();
+    request.resources().add(resource);
+    var reply = new CapturedReply<AlterConfigsResponseData>();
+    cluster.controller.alterConfigs(request, reply);
+    cluster.sendHeartbeat(2);
+    assertThat(reply.get().responses().get(0).errorCode()).isZero();
     assertThat(register(cluster.registrationAfterCleanShutdown(1)))
         .isEqualTo(Errors.DUPLICATE_BROKER_REGISTRATION);
   }

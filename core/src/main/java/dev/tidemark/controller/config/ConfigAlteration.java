@@ -5,6 +5,7 @@ import dev.tidemark.controller.election.PartitionPolicy;
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.ConfigRules;
 import dev.tidemark.metadata.RejectedException;
+import dev.tidemark.metadata.ReplacedDirectories;
 import dev.tidemark.protocol.request.RequestText;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -94,6 +95,7 @@ public final class ConfigAlteration {
           proposed.put(config.name(), notNull(config.name(), config.value()));
         }
         LinkConfigRules.keepOmitted(current, proposed);
+        ReplacedDirectories.keepOmitted(current, proposed);
         records.addAll(decideOne(image, commit, links, resource, current, proposed));
       } catch (RejectedException e) {
         result.setErrorCode(e.error().code()).setErrorMessage(e.message());
