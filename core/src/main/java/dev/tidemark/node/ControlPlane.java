@@ -69,6 +69,9 @@ final class ControlPlane {
    */
   private static final long ADDRESS_CHECK_MS = 5_000;
 
+  /** A follower's high watermark ends with its log, so it looks caught up after every fetch. */
+  private static final long CATCH_UP_MS = 2_000;
+
   /**
    * How long this node keeps its metadata log open after resigning, so that the next leader can
    * take over.
@@ -206,7 +209,7 @@ final class ControlPlane {
         () -> {
           format.onCommit(committed());
           if (isReplaced()) {
-            control.execute(this::stopAsReplaced);
+            control.timers().schedule(CATCH_UP_MS, this::stopAsReplaced);
           }
           // Old records name voters that may be gone.
           if (!committed().cluster().controllers().isEmpty()) {

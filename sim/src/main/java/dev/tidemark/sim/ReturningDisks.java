@@ -8,12 +8,16 @@ import dev.tidemark.controller.member.Admission;
 import dev.tidemark.controller.member.AdmissionRequest;
 import dev.tidemark.controller.member.Member;
 import dev.tidemark.logdir.LogDirIdentity;
+import dev.tidemark.metadata.ReplacedDirectories;
+import dev.tidemark.protocol.AdminErrors;
+import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.quorum.QuorumAddress;
 import dev.tidemark.virtual.SeededRandomness;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.BrokerRegistrationResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -151,6 +155,34 @@ final class ReturningDisks {
     requireEqual("the replacement's broker epoch", registration().epoch(), epoch);
     start(twin);
     requireServes(twin, List.of("before", "missed"));
+  }
+
+  /** The old disk is readmitted later than one fetch of the metadata log reaches. */
+  List<String> runLateReadmission() throws IOException {
+    cluster.startAll();
+    driver.create("orders", 1, original.id());
+    driver.write(1, "orders", "before");
+    original.powerLoss();
+    cluster.await("the fencing", () -> registration().fenced());
+    cluster.scheduler.runForMs(MAX_PAUSE_MS);
+    admitTwin();
+    for (int i = 0; i < 100; i++) {
+      configure("filler", i + "x".repeat(30_000));
+    }
+    configure(ReplacedDirectories.key(original.id()), null);
+    original.start();
+    cluster.scheduler.runForMs(SETTLE_MS);
+    if (cluster.failures().isEmpty()) {
+      requireServes(original, List.of("before"));
+    }
+    return cluster.failures();
+  }
+
+  private void configure(String key, @Nullable String value) {
+    var request = AdminRequests.alterConfig(ConfigResource.Type.BROKER, "", key, value);
+    var response =
+        requireNonNull(cluster.tryCall(1, ApiKeys.INCREMENTAL_ALTER_CONFIGS, 1, request));
+    requireEqual("setting " + key, AdminErrors.first(response), Errors.NONE);
   }
 
   /** Of two replicas that have moved meanwhile, only the one with records of its own is kept. */

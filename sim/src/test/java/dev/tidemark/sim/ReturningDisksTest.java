@@ -34,6 +34,12 @@ class ReturningDisksTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  void aReadmittedDiskStartsAlthoughItFetchesItsReplacementFirst(long seed) throws IOException {
+    assertThat(new ReturningDisks(seed, null).runLateReadmission()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
   void aMovedReplicaIsDeletedUnlessItHasRecordsOfItsOwn(long seed) throws IOException {
     assertThat(new ReturningDisks(seed, null).run(Story.MOVED_REPLICAS)).isEmpty();
   }
