@@ -35,8 +35,8 @@ public final class Compaction {
     /** The mark is applied, or the topic is no longer compacted. */
     NOTHING,
     /**
-     * This replica compacted later than the leader, and its tombstones have not expired yet. Or
-     * {@code min.compaction.lag.ms} was raised.
+     * This replica compacted later than the leader, and its tombstones have not expired yet. Or the
+     * first dirty segment is within {@code min.compaction.lag.ms}.
      */
     TIME,
     /** The replica has not committed the records that the mark was decided on. */
@@ -83,7 +83,10 @@ public final class Compaction {
         || state.lastStableOffset(highWatermark) < mark.compactedBelow()) {
       return Need.RECORDS;
     }
-    if (marks.isWithinLag(progress)) {
+    // Waiting for the whole mark could last for ever, since the leader keeps raising it.
+    long aged = marks.agedEndOffset(progress);
+    if (aged < mark.compactedBelow()
+        && aged <= Math.max(progress.cleanBelow(), state.logStartOffset)) {
       return Need.TIME;
     }
     int last = state.segments.floor(mark.compactedBelow() - 1);
@@ -186,7 +189,7 @@ public final class Compaction {
   }
 
   private CleaningPlan plan(CompactionState progress, boolean isReplicated) throws IOException {
-    long endOffset = progress.mark().compactedBelow();
+    long endOffset = marks.agedEndOffset(progress);
     List<Source> sources = sourcesBelow(endOffset);
     long readsFrom = sources.isEmpty() ? endOffset : sources.get(0).baseOffset();
     Map<Long, LastBatch> lastBatches = new HashMap<>();

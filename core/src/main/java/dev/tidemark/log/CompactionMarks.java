@@ -193,6 +193,7 @@ public final class CompactionMarks {
       end = segmentEnd;
     }
     return dirty == 0
+            || isWithinLag(current())
             || mayHaveUncommittedMarker(highWatermark)
             || hasUncommittedAbort(end, highWatermark)
         ? null
@@ -215,33 +216,39 @@ public final class CompactionMarks {
         && state.producers.sorted().stream().anyMatch(window -> window.coordinatorEpoch() >= 0);
   }
 
-  /**
-   * Whether {@code min.compaction.lag.ms} protects records that the mark has yet to remove, as when
-   * it was raised after the decision. Of a segment that ends above the mark, only the first batch
-   * counts.
-   */
+  /** Whether {@code min.compaction.lag.ms} protects records that the mark has yet to remove. */
   boolean isWithinLag(CompactionState progress) throws IOException {
-    long start = Math.max(progress.cleanBelow(), state.logStartOffset);
+    return agedEndOffset(progress) < progress.mark().compactedBelow();
+  }
+
+  /**
+   * How far {@code min.compaction.lag.ms} lets a pass apply the mark. That is not all the way if
+   * the lag was raised after the decision, or if this clock is behind the leader's. Of a segment
+   * that ends above the mark, only the first batch counts.
+   */
+  long agedEndOffset(CompactionState progress) throws IOException {
+    long aged = Math.max(progress.cleanBelow(), state.logStartOffset);
     long end = progress.mark().compactedBelow();
-    if (state.config.minCompactionLagMs() == 0 || start >= end) {
-      return false;
+    if (state.config.minCompactionLagMs() == 0 || aged >= end) {
+      return end;
     }
     try {
-      for (int i = Math.max(0, state.segments.floor(start));
+      for (int i = Math.max(0, state.segments.floor(aged));
           i <= state.segments.floor(end - 1);
           i++) {
         Segment segment = state.segments.get(i);
-        boolean isWhole = state.segments.endOffset(i, state.logEndOffset) <= end;
-        // The leader has judged the age by the cautious clock. Only the config is in question.
-        if (segment.size() > 0
-            && isTooYoung(
-                segment,
-                isWhole ? segment::largestTimestampMs : segment::firstMs,
-                state.clock.wallMs())) {
-          return true;
+        long segmentEnd = state.segments.endOffset(i, state.logEndOffset);
+        if (segment.size() == 0) {
+          continue;
         }
+        // The leader has judged the age by the cautious clock. Only the config is in question.
+        Timestamp newest = segmentEnd <= end ? segment::largestTimestampMs : segment::firstMs;
+        if (isTooYoung(segment, newest, state.clock.wallMs())) {
+          return aged;
+        }
+        aged = segmentEnd;
       }
-      return false;
+      return end;
     } finally {
       activity.trackOpenFiles();
     }

@@ -202,6 +202,56 @@ class RemovalsTest {
     assertThat(stored(2)).isEqualTo(stored(1));
   }
 
+  /** The marks advance faster than their last records age by the follower's clock. */
+  @Test
+  void aFollowerWhoseClockIsSlightlyBehindKeepsCompacting() throws IOException {
+    create(THREE, "cleanup.policy=compact min.compaction.lag.ms=2000");
+    cluster.broker(2).machine().clock().jumpWallMs(-8_000);
+    for (int i = 0; i < 30; i++) {
+      put("k", PER_SEGMENT);
+      cluster.runForMs(1_000);
+    }
+    assertThat(stored(2)).hasSizeLessThan(15 * PER_SEGMENT);
+
+    cluster.runForMs(15_000);
+    assertThat(stored(2)).isEqualTo(stored(1));
+    assertThat(cluster.snapshot(1).differences()).isEmpty();
+  }
+
+  @Test
+  void aRaisedLagHoldsBackOnlyTheYoungSegmentsOfAMark() throws IOException {
+    create(List.of(1, 2), "min.insync.replicas=1 retention.ms=-1");
+    setCleanerRate(2, 1 << 20);
+    IntStream.range(0, 2 * PER_SEGMENT).forEach(i -> putAt(nowMs() - 40 * DAY_MS, "k"));
+    put("k", 2 * PER_SEGMENT);
+    set("cleanup.policy", "compact");
+    cluster.await(() -> markOf(2).horizon() > 0);
+    set("min.compaction.lag.ms", MONTH_MS);
+    cluster.runForMs(30_000);
+
+    assertThat(stored(2)).doesNotContain(0L).filteredOn(offset -> offset >= 20).hasSize(20);
+  }
+
+  /** Its pass could not start, and would take the turn of the shard's other logs each time. */
+  @Test
+  void noMarkIsDueBehindOneThatTheLagHoldsBack() {
+    create(List.of(1, 2), "min.insync.replicas=1 retention.ms=-1");
+    setCleanerRate(2, 1 << 20);
+    put("k", 1);
+    IntStream.range(0, 2 * PER_SEGMENT).forEach(i -> putAt(nowMs() - 40 * DAY_MS, "k"));
+    set("cleanup.policy", "compact");
+    cluster.await(() -> markOf(2).horizon() > 0);
+    set("min.compaction.lag.ms", MONTH_MS);
+    cluster.reassign("t", List.of(2, 1));
+    cluster.elect("t");
+    IntStream.range(0, 5 * PER_SEGMENT).forEach(i -> putAt(nowMs() - 40 * DAY_MS, "k"));
+    cluster.runForMs(20_000);
+
+    assertThat(leader()).isEqualTo(2);
+    assertThat(log(2).compaction().cleanEndOffset()).isZero();
+    assertNothingOverdue();
+  }
+
   /** Broker 3 gets a mark inside its active segment, so that its first one ends above the mark. */
   private long straddleTheMark(String configs) {
     cluster.create("t", THREE, ("segment.ms=5000 " + configs).split("[ =]", -1));

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The input of a compaction pass: a snapshot of the log's state, taken on its shard.
  *
  * @param purgedBelow the pass removes the tombstones below it
- * @param sources the segments that start below the mark
+ * @param sources the segments that start below the mark, up to one that is within the minimum lag
  * @param aborted the aborted transactions from the log start offset on, sorted by first offset
  * @param lastBatches each producer's last batch, by producer id
  * @param truncations how often the log has been truncated. Segment sizes alone do not reveal a
