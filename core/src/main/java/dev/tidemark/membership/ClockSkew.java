@@ -21,6 +21,12 @@ public final class ClockSkew {
    */
   private static final long MAX_WAIT_MS = 30_000;
 
+  /**
+   * How long timestamps ignore a median that has dropped. Until a controller has confirmed the
+   * clocks, it responds with the slowest.
+   */
+  private static final long DROP_WAIT_MS = 10_000;
+
   private static final long NONE = Long.MIN_VALUE;
 
   private final Clock clock;
@@ -29,6 +35,10 @@ public final class ClockSkew {
   /** The median minus the monotonic clock. */
   private volatile long medianAheadMs = NONE;
 
+  /** The same for timestamps, to which the later time is the cautious one. */
+  private volatile long stampAheadMs = NONE;
+
+  private long droppedSinceMs = NONE;
   private volatile boolean isChecked;
   private long noMedianSinceMs = NONE;
   private boolean isReported;
@@ -61,6 +71,7 @@ public final class ClockSkew {
 
   private void setMedianAhead(long aheadMs) {
     medianAheadMs = aheadMs;
+    setStampAhead(aheadMs);
     isChecked = true;
     long skewMs = excessiveMs();
     if (skewMs != 0 && !isReported) {
@@ -74,9 +85,24 @@ public final class ClockSkew {
     isReported = skewMs != 0;
   }
 
+  private void setStampAhead(long aheadMs) {
+    long nowMs = clock.monotonicMs();
+    boolean hasDropped =
+        aheadMs != NONE && stampAheadMs != NONE && stampAheadMs - aheadMs > maxSkewMs;
+    if (hasDropped && droppedSinceMs == NONE) {
+      droppedSinceMs = nowMs;
+    } else if (!hasDropped || nowMs - droppedSinceMs >= DROP_WAIT_MS) {
+      droppedSinceMs = NONE;
+      stampAheadMs = aheadMs;
+    }
+  }
+
   /** How far the wall clock is ahead, or behind if negative; 0 if that is unknown or allowed. */
   public long excessiveMs() {
-    long aheadMs = medianAheadMs;
+    return excessiveMs(medianAheadMs);
+  }
+
+  private long excessiveMs(long aheadMs) {
     long skewMs = aheadMs == NONE ? 0 : clock.wallMs() - clock.monotonicMs() - aheadMs;
     return Math.abs(skewMs) > maxSkewMs ? skewMs : 0;
   }
@@ -87,7 +113,7 @@ public final class ClockSkew {
       /** Never far behind, or what it stamps would expire as soon as the clock is corrected. */
       @Override
       public long wallMs() {
-        return application.wallMs() - Math.min(0, excessiveMs());
+        return application.wallMs() - Math.min(0, excessiveMs(stampAheadMs));
       }
 
       @Override

@@ -350,6 +350,26 @@ class RemovalsTest {
     assertThat(stored(1)).isEqualTo(stored(2)).doesNotContain(0L);
   }
 
+  /** A new controller counts each clock as the slowest one until it has confirmed it. */
+  @Test
+  void aSlowClockStampsNoRecordWhileAControllerStarts() throws IOException {
+    create(THREE, "message.timestamp.type=LogAppendTime");
+    long startMs = nowMs();
+    cluster.broker(1).machine().clock().jumpWallMs(-8 * DAY_MS);
+    cluster.runForMs(5_000);
+    cluster.broker(CONTROLLER).kill();
+    cluster.broker(CONTROLLER).start();
+    for (int i = 0; i < 40; i++) {
+      var record = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[24]));
+      assertThat(cluster.produceAll(1, "t", record)).isEqualTo(Errors.NONE);
+      cluster.runForMs(200);
+    }
+
+    assertThat(StoredRecords.of(ReplicaLog.read(cluster.broker(1).logDirOf("t-0"), "t", 0)))
+        .hasSize(40)
+        .allMatch(one -> one.timestampMs() >= startMs);
+  }
+
   private void assertOverdue(int broker, boolean isCompaction, Obstacle obstacle) {
     cluster.runForMs(12_000);
     assertThat(cluster.snapshot(broker).overdue())
