@@ -59,12 +59,12 @@ class ModuleTableTest {
       partition.move: BASE logdir membership partition
       partition.hosting: BASE logdir membership replication partition partition.move
       partition.request: BASE logdir replication freshness partition
-      maintenance:    BASE config logdir replication partition partition.move partition.hosting
+      maintenance:    BASE config logdir metrics replication partition partition.move partition.hosting
       repair.scrub:          BASE config logdir metrics network partition partition.hosting
       repair.compare:        BASE config membership metrics network partition
       plan:
       healing:        metadata peer plan
-      monitor:        BASE healing repair.compare controller group link metrics network partition repair.scrub
+      monitor:        BASE healing maintenance repair.compare controller group link metrics network partition repair.scrub
       records:        metadata freshness partition.request
       topic:          metadata controller config
       share:          log replica metadata metrics freshness partition partition.request peer group records topic
