@@ -3,7 +3,6 @@ package dev.tidemark.virtual;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 
 /**
@@ -20,7 +19,8 @@ final class Retransmissions {
   private final Scheduler scheduler;
 
   /** By the sending end of a connection. Never iterated, so its order does not matter. */
-  private final Map<VirtualConnection, List<Delivery>> waiting = new IdentityHashMap<>();
+  private final IdentityHashMap<VirtualConnection, List<Delivery>> waiting =
+      new IdentityHashMap<>();
 
   Retransmissions(Scheduler scheduler) {
     this.scheduler = scheduler;

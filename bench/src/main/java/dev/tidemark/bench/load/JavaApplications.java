@@ -73,7 +73,8 @@ public final class JavaApplications implements Applications {
   public void sendTo(String topic) {
     for (var producer : producers) {
       // Another thread, since the call blocks until the topic exists.
-      var unused = Tasks.start(() -> producer.send(new ProducerRecord<>(topic, new byte[100])));
+      var unused =
+          Tasks.start(() -> producer.send(new ProducerRecord<>(topic, new byte[100])).get());
     }
   }
 

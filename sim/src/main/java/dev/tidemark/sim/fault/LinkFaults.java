@@ -94,7 +94,7 @@ final class LinkFaults {
             for (Link link : links) {
               backoffMs = Math.max(backoffMs, network.healWithBackoff(link.from, link.to));
             }
-            context.after(Math.toIntExact(backoffMs), "connections have resumed", onDone);
+            context.after(backoffMs, "connections have resumed", onDone);
           } else {
             links.forEach(link -> network.healOneWay(link.from, link.to));
             onDone.run();

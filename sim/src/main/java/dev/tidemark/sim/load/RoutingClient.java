@@ -55,7 +55,7 @@ public final class RoutingClient {
 
   /** Starts at once, on partition 0 of {@code topic}, and pauses after each success. */
   public RoutingClient(SimulatedCluster cluster, String topic, Work work, long pauseMs) {
-    this.client = new ClusterClient(cluster, "routing-" + topic + "-" + work.ordinal(), topic);
+    this.client = new ClusterClient(cluster, "routing-" + topic + "-" + work, topic);
     this.work = work;
     this.listed = client.nodes().stream().map(ClusterNode::id).toList();
     this.pauseMs = pauseMs;
