@@ -305,8 +305,8 @@ class CommandLineIT {
   }
 
   private static void failsWith(int exitCode, Ran ran, String... parts) {
-    assertThat(ran.err().lines().filter(line -> !line.contains("INFO Tidemark ")))
-        .as("one line, after the one of the log that says what starts")
+    assertThat(ran.err().lines().filter(line -> !line.matches(".*INFO (Tidemark|Listener) .*")))
+        .as("one line, after those of the log that say what starts, and where")
         .singleElement(InstanceOfAssertFactories.STRING)
         .startsWith("tidemark: ")
         .contains(parts);

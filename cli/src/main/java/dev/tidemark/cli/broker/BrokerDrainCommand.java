@@ -46,7 +46,8 @@ final class BrokerDrainCommand extends MoveCommand {
       if (Brokers.ids(admin).contains(id)) {
         Brokers.set(admin, Brokers.resource(id), CordonedBrokers.KEY, CordonedBrokers.ALL);
       } else {
-        Brokers.setWhileDown(bootstrap.calls(), id, CordonedBrokers.KEY, CordonedBrokers.ALL);
+        Brokers.setWhileDown(
+            admin, bootstrap.calls(), id, CordonedBrokers.KEY, CordonedBrokers.ALL);
       }
       System.out.printf(
           "New partitions avoid broker %d until 'tidemark config unset --broker %d %s'.%n",

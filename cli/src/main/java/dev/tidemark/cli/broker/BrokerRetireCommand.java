@@ -138,19 +138,17 @@ final class BrokerRetireCommand extends MoveCommand {
   }
 
   /** Its machine may boot again, and the broker then registers. Kafka takes no such configs. */
-  private void markWhileDown(Admin admin, int id)
-      throws CommandException, IOException, InterruptedException {
-    if (bootstrap.calls().isTidemark() && Moves.isUpgraded(admin)) {
-      Brokers.setWhileDown(bootstrap.calls(), id, CordonedBrokers.KEY, CordonedBrokers.ALL);
-      Brokers.setWhileDown(bootstrap.calls(), id, MoveKeys.RETIRED, "true");
+  private void markWhileDown(Admin admin, int id) throws CommandException, InterruptedException {
+    if (Moves.isUpgraded(admin)) {
+      Brokers.setWhileDown(admin, bootstrap.calls(), id, CordonedBrokers.KEY, CordonedBrokers.ALL);
+      Brokers.setWhileDown(admin, bootstrap.calls(), id, MoveKeys.RETIRED, "true");
     }
   }
 
   /**
    * A running broker would register again, so the controller does that step once it has stopped.
    */
-  private void unregister(Admin admin, int id)
-      throws CommandException, IOException, InterruptedException {
+  private void unregister(Admin admin, int id) throws CommandException, InterruptedException {
     Optional<Node> broker =
         await(
                 admin

@@ -78,8 +78,14 @@ public final class Brokers {
   }
 
   /** Sets a dynamic config of a broker that is down, to which the admin client would send it. */
-  public static void setWhileDown(ClusterCalls calls, int brokerId, String key, String value)
-      throws CommandException {
+  public static void setWhileDown(
+      Admin admin, ClusterCalls calls, int brokerId, String key, String value)
+      throws CommandException, InterruptedException {
+    // The broker may have been the bootstrap server.
+    AdminCommand.await(admin.describeCluster().nodes()).stream()
+        .filter(node -> node.id() != brokerId)
+        .findFirst()
+        .ifPresent(calls::prefer);
     var request = AdminRequests.alterConfig(ConfigResource.Type.BROKER, "" + brokerId, key, value);
     try {
       var response = (IncrementalAlterConfigsResponseData) calls.any(request, ALTER_TIMEOUT_MS);
