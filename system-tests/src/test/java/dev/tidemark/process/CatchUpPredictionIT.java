@@ -46,8 +46,7 @@ class CatchUpPredictionIT {
       producer.flush();
       cluster.node(3).start();
       cluster.awaitBrokers();
-      // As in Kafka, commits wait for a follower that was caught up within replica.lag.time.max.ms.
-      // A load from that time would stall, and then arrive in a burst.
+      // The load starts after a commit, so that it cannot arrive in a burst.
       cluster.awaitMetadata();
       producer.send(new ProducerRecord<>("heavy", VALUE)).get();
       var unused = load.scheduleAtFixedRate(write, 0, 20, TimeUnit.MILLISECONDS);
