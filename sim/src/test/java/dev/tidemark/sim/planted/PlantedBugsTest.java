@@ -46,15 +46,8 @@ class PlantedBugsTest {
    */
   static final List<String> UNRECORDED =
       List.of(
-          "a group is loaded without its newest commits",
           "an answer leaves also when the lease has ended meanwhile",
-          "an outdated ISR is accepted",
-          "metadata of the quorum are not cut",
-          "a lease counts from when it was granted",
-          "an epoch ends where the next but one begins",
-          "the floor goes by the proposed ISR",
           "a share fetch acquires without the lease",
-          "a dead letter is written only once",
           "a share group keeps the state of lost records");
 
   /** The fixed faults of release b2ce1a1 that seeds must find unaided. */
