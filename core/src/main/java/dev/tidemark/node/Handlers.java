@@ -74,6 +74,7 @@ import dev.tidemark.transaction.ProducerIds;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -84,7 +85,7 @@ import org.jspecify.annotations.Nullable;
  * not route requests to a partition's shard.
  */
 final class Handlers {
-  /** Many times a healthy controller's commit, and less than Kafka's pause without a quorum. */
+  /** Many times a healthy controller's commit. A broker without a lease waits for no new topic. */
   private static final long CONTROLLER_WAIT_MS = 400;
 
   private final BrokerConfig config;
@@ -169,7 +170,8 @@ final class Handlers {
     HostedLogs logs = first.storage().logs();
     SpaceForPartitions freeSpace =
         new FreeSpaceCheck(config.nodeId(), logs::logDirStatuses, logs::suspectLogDirs);
-    ProducerIds producerIds = new ProducerIds(controller.producerIdBlocks(), controllerWait());
+    ProducerIds producerIds =
+        new ProducerIds(controller.producerIdBlocks(), controllerWait(() -> true));
     producerIds.prefetch(); // so that the first producer need not wait for a sync
     peers =
         new InterBroker(
@@ -234,10 +236,12 @@ final class Handlers {
             new LostTailHandler(new AlterReplicaLogDirsHandler(moves), tails));
   }
 
-  private WaitLimit controllerWait() {
+  private WaitLimit controllerWait(BooleanSupplier isWorthWaiting) {
     return config.cluster().isStandalone()
         ? WaitLimit.NONE
-        : WaitLimit.of(data.timers(), CONTROLLER_WAIT_MS);
+        : onTimeout ->
+            data.timers()
+                .schedule(isWorthWaiting.getAsBoolean() ? CONTROLLER_WAIT_MS : 0, onTimeout);
   }
 
   private void registerMetadata(
@@ -249,7 +253,11 @@ final class Handlers {
             view, membership.clusterId(), config.nodeId(), offline, controller::activeController);
     creation =
         new AutoTopicCreation(
-            controller.topicCreator(), freeSpace, view, config.texts(), controllerWait());
+            controller.topicCreator(),
+            freeSpace,
+            view,
+            config.texts(),
+            controllerWait(shards.local().lease()::isHeld));
     registry
         .add(
             ApiKeys.METADATA,

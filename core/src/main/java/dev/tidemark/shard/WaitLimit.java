@@ -13,8 +13,4 @@ public interface WaitLimit {
 
   /** Runs {@code onTimeout} when the limit has passed, unless the result is canceled. */
   Timers.Timer start(Runnable onTimeout);
-
-  static WaitLimit of(Timers timers, long limitMs) {
-    return onTimeout -> timers.schedule(limitMs, onTimeout);
-  }
 }

@@ -59,7 +59,8 @@ class ProducerIdsTest {
   void producersDoNotWaitLongForABlock() {
     FakeShard shard = new FakeShard();
     List<Reply<ProducerIdsBlock>> pending = new ArrayList<>();
-    ProducerIds ids = new ProducerIds(pending::add, WaitLimit.of(shard.timers(), 400));
+    ProducerIds ids =
+        new ProducerIds(pending::add, onTimeout -> shard.timers().schedule(400, onTimeout));
     List<Object> results = new ArrayList<>();
     Reply<Long> reply = Reply.of(results::add, cause -> results.add(Errors.forException(cause)));
 

@@ -237,6 +237,16 @@ class NetworkCutTest {
     assertThat(cluster.metadata(1, "third").topics().find("third").errorCode()).isZero();
   }
 
+  @Test
+  void aBrokerWithoutALeaseDoesNotWaitForANewTopic() throws IOException {
+    watched = WatchedCluster.withOneVoter(1);
+    cluster = watched.cluster;
+    cluster.node(4).kill();
+    watched.runForMs(4_000);
+
+    assertThat(msToRespond("first")).isLessThan(10);
+  }
+
   private long msToRespond(String topic) {
     long startMs = cluster.violations.nowMs();
     assertThat(cluster.metadata(1, topic).topics().find(topic).errorCode())
