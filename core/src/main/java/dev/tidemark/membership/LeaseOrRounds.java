@@ -289,7 +289,7 @@ public final class LeaseOrRounds implements LeaderProofs {
       if (byRound) {
         Probe.PROVEN_BY_REPLICAS.reached();
       }
-      lease.refusals().setRefused(leader, !isProven);
+      lease.refusals().setRefused(leader, !isProven && !holdsLease());
       queue.remove().done.accept(isProven);
     }
   }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -143,6 +144,35 @@ class NetworkCutTest {
     }
 
     assertThat(pausesMs(clients, 8_000)[0]).isLessThan(6_000);
+  }
+
+  @Test
+  void theMetadataOfABrokerThatIsCutOffDoesNotReferToIt() throws IOException {
+    start(1, false);
+    ClusterNode broker = watched.active();
+    forEachPeer(broker, cluster.network::cut);
+    watched.runForMs(5_000);
+
+    MetadataResponseData response = cluster.metadata(broker.id(), "t");
+
+    List<Integer> listed = response.brokers().stream().map(one -> one.nodeId()).toList();
+    assertThat(listed).hasSize(2).doesNotContain(broker.id()).contains(response.controllerId());
+    assertThat(leadersOf(response, "t")).contains(-1).doesNotContain(broker.id());
+  }
+
+  @Test
+  void theOnlyBrokerSendsNoClientElsewhere() throws IOException {
+    ClusterDriver driver = new ClusterDriver(1, 1, Map.of("tidemark.leader.lease", "strict"));
+    driver.create(Topic.GROUP_METADATA_TOPIC_NAME, List.of(1));
+    driver.create(TOPIC, List.of(1));
+    driver.broker(2).kill();
+    driver.runForMs(10_000);
+    assertThat(driver.produceAll(1, TOPIC, "v")).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+
+    for (int i = 0; i < 3; i++) { // each call would fail on a connection that is closing
+      var request = new FindCoordinatorRequestData().setCoordinatorKeys(List.of("g"));
+      assertThat(driver.cluster().tryCall(1, ApiKeys.FIND_COORDINATOR, 4, request)).isNotNull();
+    }
   }
 
   @Test

@@ -86,6 +86,13 @@ final class MetadataResponseBuilder {
         && response.topics().stream().anyMatch(topic -> !topic.partitions().isEmpty())
         && routing.sendElsewhere(request)) {
       response.brokers().removeIf(broker -> broker.nodeId() == nodes.nodeId());
+      if (response.controllerId() == nodes.nodeId()) {
+        response.setControllerId(response.brokers().iterator().next().nodeId());
+      }
+      response.topics().stream()
+          .flatMap(topic -> topic.partitions().stream())
+          .filter(partition -> partition.leaderId() == nodes.nodeId())
+          .forEach(one -> one.setErrorCode(Errors.LEADER_NOT_AVAILABLE.code()).setLeaderId(-1));
     }
     return response;
   }

@@ -131,7 +131,9 @@ public final class FindCoordinatorHandler implements RequestHandler {
           .setHost(found.host())
           .setPort(found.port());
     }
-    routing.sendElsewhere(request);
+    if (nodes.image().cluster().brokers().size() > 1) {
+      routing.sendElsewhere(request);
+    }
     request.respond(response);
   }
 
