@@ -5,8 +5,10 @@ import dev.tidemark.controller.election.LogComparison;
 import dev.tidemark.controller.election.MetadataDraft;
 import dev.tidemark.controller.election.PartitionChange;
 import dev.tidemark.controller.election.PartitionDeltas;
+import dev.tidemark.controller.election.PartitionKey;
 import dev.tidemark.controller.loop.DecisionLoop;
 import dev.tidemark.env.Timers;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -22,6 +24,10 @@ import org.slf4j.LoggerFactory;
 public final class ElectionAlarms {
   private static final Logger LOG = LoggerFactory.getLogger(ElectionAlarms.class);
   private static final long CHECK_INTERVAL_MS = 10_000;
+
+  /** A partition that is offline for less than this is in an ordinary election. */
+  private static final long MIN_OFFLINE_MS = 2_000;
+
   private static final int MAX_LOGGED_PARTITIONS = 20;
 
   private final DecisionLoop loop;
@@ -53,7 +59,7 @@ public final class ElectionAlarms {
     SilentReplicas.warnings(delta).forEach(LOG::warn);
     if (!isScheduled && !context.index().leaderless().isEmpty()) {
       isScheduled = true;
-      timers.schedule(CHECK_INTERVAL_MS, this::logOfflinePartitions);
+      timers.schedule(CHECK_INTERVAL_MS - MIN_OFFLINE_MS, this::startCheck);
     }
   }
 
@@ -68,7 +74,12 @@ public final class ElectionAlarms {
     return after.hasLeader() && after.replicas.length > 1 && (!wasEligible || startsRecovery);
   }
 
-  private void logOfflinePartitions() {
+  private void startCheck() {
+    Set<PartitionKey> offline = new HashSet<>(context.index().leaderless());
+    timers.schedule(MIN_OFFLINE_MS, () -> logOfflinePartitions(offline));
+  }
+
+  private void logOfflinePartitions(Set<PartitionKey> offlineBefore) {
     isScheduled = false;
     if (!loop.isActive()) {
       return;
@@ -76,6 +87,7 @@ public final class ElectionAlarms {
     MetadataDraft draft = context.draft(loop.image());
     List<String> lines =
         context.index().leaderless().stream()
+            .filter(offlineBefore::contains)
             .filter(key -> !context.handovers().isHeld(key, Set.of()))
             .limit(MAX_LOGGED_PARTITIONS)
             .map(

@@ -51,6 +51,9 @@ public final class ReturningNode {
   /** An active controller may log this error while it shuts down, also in release 0.3.0. */
   private static final String CLOSED_LOG = "The metadata log is not open";
 
+  /** Release 0.3.0 logs this error if its periodic check meets an ordinary election. */
+  private static final String IN_ELECTION = "is offline: quorum commit needs the logs";
+
   private final NodeUnderTest node;
   private int runStart;
   private String lastSnapshot = "";
@@ -103,9 +106,12 @@ public final class ReturningNode {
 
   /** Requires that the node has found fault with nothing since {@link #install}. */
   public void requireNoComplaint() throws IOException {
+    boolean isLastRelease =
+        log().contains("Tidemark " + PreviousRelease.last().version() + " starts");
     assertThat(log().lines())
         .as("complaints of node %d", node.id())
         .filteredOn(line -> COMPLAINT.matcher(line).find() && !line.contains(CLOSED_LOG))
+        .filteredOn(line -> !(isLastRelease && line.contains(IN_ELECTION)))
         .isEmpty();
     assertThat(new FileDirectory(node.dataDir()).list())
         .as("replicas that node %d has set aside", node.id())
