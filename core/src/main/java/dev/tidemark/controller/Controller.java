@@ -431,6 +431,10 @@ public final class Controller {
     return alarms.uncleanElections();
   }
 
+  List<String> loggedOffline() {
+    return alarms.logged();
+  }
+
   /** The state for DescribeQuorum. */
   public QuorumState quorumState() {
     return log.state();

@@ -47,6 +47,11 @@ public final class ElectionAlarms {
     return uncleanElections.get();
   }
 
+  /** The messages of the last check for offline partitions. */
+  List<String> logged() {
+    return logged;
+  }
+
   /** Called on the active controller after each commit, including those for heartbeats. */
   void onCommitted(MetadataDelta delta) {
     PartitionDeltas.forEach(
