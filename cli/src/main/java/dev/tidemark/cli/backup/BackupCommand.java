@@ -4,16 +4,15 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.cli.backup.save.OnlineBackup;
 import dev.tidemark.cli.backup.store.BackupDirectory;
+import dev.tidemark.cli.backup.store.Generation;
 import dev.tidemark.cli.backup.transfer.ClusterAccess;
 import dev.tidemark.cli.backup.transfer.ClusterException;
 import dev.tidemark.cli.common.BootstrapOptions;
 import dev.tidemark.cli.common.CommandException;
-import dev.tidemark.cli.common.DurationConverter;
 import dev.tidemark.cli.common.ExitCodes;
 import dev.tidemark.cli.node.ConfigOptions;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -37,40 +36,27 @@ public final class BackupCommand implements Callable<Integer> {
 
   @Mixin BootstrapOptions bootstrap = new BootstrapOptions();
   @Mixin TransferOptions transfer = new TransferOptions();
+  @Mixin StoreOptions store = new StoreOptions();
+  @Mixin HistoryOptions history = new HistoryOptions();
 
   @Option(
       names = "--to",
       paramLabel = "DIR",
       description =
           "The directory of this cluster's backups, to which a generation is added. With --config, a new or empty directory.")
-  @Nullable Path to;
+  @Nullable String to;
 
   @Option(
       names = "--verify",
       paramLabel = "DIR",
       description = "Only checks an existing backup against its checksums.")
-  @Nullable Path verify;
+  @Nullable String verify;
 
   @Option(
       names = "--list",
       paramLabel = "DIR",
       description = "Only lists the generations and their topics.")
-  @Nullable Path list;
-
-  @Option(
-      names = "--keep",
-      paramLabel = "N",
-      defaultValue = "7",
-      description = "How many generations to keep. Default: ${DEFAULT-VALUE}.")
-  int keep;
-
-  @Option(
-      names = "--keep-deleted",
-      paramLabel = "DURATION",
-      defaultValue = "30d",
-      converter = DurationConverter.class,
-      description = "How long to keep the last copy of a deleted topic. Default: ${DEFAULT-VALUE}.")
-  Duration keepDeleted = Duration.ZERO;
+  @Nullable String list;
 
   @Option(
       names = "--quick",
@@ -85,40 +71,40 @@ public final class BackupCommand implements Callable<Integer> {
     if (to == null) {
       inspect(verify != null ? verify : requireNonNull(list));
     } else if (options == null) {
-      backUpOnline(to.toAbsolutePath().normalize());
+      backUpOnline(to);
     } else {
       TransferOptions.requireOnlyOffline(requireNonNull(spec));
-      OfflineBackup.run(options, to.toAbsolutePath().normalize());
+      OfflineBackup.run(options, Path.of(to).toAbsolutePath().normalize());
     }
     return ExitCodes.OK;
   }
 
-  private void inspect(Path root) throws CommandException, InterruptedException {
-    if (verify != null && !BackupDirectory.isAt(root)) {
-      OfflineBackup.verify(root);
+  private void inspect(String root) throws CommandException, InterruptedException {
+    if (verify != null && !store.isOnline(root)) {
+      OfflineBackup.verify(Path.of(root));
       return;
     }
-    try (BackupDirectory directory = BackupDirectory.forReading(root)) {
+    try (BackupDirectory directory = store.forReading(root)) {
       if (verify != null) {
         GenerationReports.verify(directory);
       } else {
         GenerationReports.list(directory);
       }
     } catch (IOException e) {
-      throw TransferOptions.failure(e, root, "check its disk and permissions");
+      throw StoreOptions.failure(e, root, "check its disk and permissions");
     }
   }
 
-  private void backUpOnline(Path root) throws CommandException, InterruptedException {
-    if (keep < 1) {
-      throw CommandException.usage("--keep must be at least 1");
-    }
+  private void backUpOnline(String root) throws CommandException, InterruptedException {
+    history.validate();
     try (ClusterAccess cluster = transfer.connect(bootstrap);
-        BackupDirectory directory = BackupDirectory.forWriting(root)) {
-      var chosen = new OnlineBackup.Options(transfer.bytesPerSecond, keep, keepDeleted, isQuick);
-      new OnlineBackup(cluster, directory, chosen).run();
+        BackupDirectory directory = store.forWriting(root, history)) {
+      var chosen =
+          new OnlineBackup.Options(
+              transfer.bytesPerSecond, isQuick || directory.isQuickByDefault());
+      Generation unused = new OnlineBackup(cluster, directory, chosen).run();
     } catch (IOException | ClusterException e) {
-      throw TransferOptions.failure(
+      throw StoreOptions.failure(
           e,
           root,
           "earlier generations are unharmed. Correct this, and run the command again to continue");

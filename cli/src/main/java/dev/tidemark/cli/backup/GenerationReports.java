@@ -61,7 +61,7 @@ final class GenerationReports {
     }
     if (!isIntact) {
       throw CommandException.failed(
-          directory.root()
+          directory.location()
               + " is damaged; check its disk, and run a backup without --quick, which copies again what the cluster still has");
     }
   }

@@ -40,13 +40,14 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Mixin BootstrapOptions bootstrap = new BootstrapOptions();
   @Mixin TransferOptions transfer = new TransferOptions();
+  @Mixin StoreOptions store = new StoreOptions();
 
   @Option(
       names = "--from",
       required = true,
       paramLabel = "DIR",
       description = "The directory that 'backup --to' wrote.")
-  Path from = Path.of("");
+  String from = "";
 
   @Option(
       names = "--topic",
@@ -85,19 +86,19 @@ public final class RestoreCommand implements Callable<Integer> {
     if (options == null) {
       validate();
       restoreOnline();
-    } else if (BackupDirectory.isAt(from)) {
+    } else if (store.isOnline(from)) {
       throw CommandException.usage(
           from
               + " is an online backup; start the cluster, and use --bootstrap-server instead of --config");
     } else {
       TransferOptions.requireOnlyOffline(requireNonNull(spec));
-      new OfflineRestore(options, from).run();
+      new OfflineRestore(options, Path.of(from)).run();
     }
     return ExitCodes.OK;
   }
 
   private void validate() throws CommandException {
-    if (Files.exists(from.resolve(BackupManifest.FILE))) {
+    if (Files.exists(Path.of(from).resolve(BackupManifest.FILE))) {
       throw CommandException.usage(
           from + " is the backup of a stopped node; restore it there with --config FILE");
     }
@@ -114,7 +115,7 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   private void restoreOnline() throws CommandException, InterruptedException {
-    try (BackupDirectory directory = BackupDirectory.forReading(from);
+    try (BackupDirectory directory = store.forReading(from);
         ClusterAccess cluster = transfer.connect(bootstrap)) {
       Selection selection =
           topics.isEmpty()
@@ -129,9 +130,9 @@ public final class RestoreCommand implements Callable<Integer> {
         new GroupRestore(cluster).restoreNamed(selection.topics(), groups);
       }
     } catch (DamagedFileException e) {
-      throw TransferOptions.failure(e, from, "choose another --generation");
+      throw StoreOptions.failure(e, from, "choose another --generation");
     } catch (IOException | ClusterException e) {
-      throw TransferOptions.failure(e, from, "correct this, and run the command again to continue");
+      throw StoreOptions.failure(e, from, "correct this, and run the command again to continue");
     }
   }
 }

@@ -1,16 +1,11 @@
 package dev.tidemark.cli.backup;
 
-import dev.tidemark.cli.backup.store.DamagedFileException;
 import dev.tidemark.cli.backup.transfer.ClusterAccess;
 import dev.tidemark.cli.backup.transfer.ClusterException;
 import dev.tidemark.cli.common.BootstrapOptions;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.DurationConverter;
-import dev.tidemark.cli.common.FailureText;
 import dev.tidemark.cli.common.SizeConverter;
-import dev.tidemark.server.fs.FileOperationException;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import picocli.CommandLine.Model.CommandSpec;
@@ -52,15 +47,5 @@ final class TransferOptions {
                 + " is for a running cluster, and --config for a stopped node; use one of them");
       }
     }
-  }
-
-  /** Adds the remedy to a failure of the cluster or of the backup's files. */
-  static CommandException failure(Exception e, Path directory, String remedy) {
-    String problem =
-        e instanceof IOException file && !(e instanceof DamagedFileException)
-            ? FailureText.clause(FileOperationException.of("use", directory, file))
-            : FailureText.clause(e);
-    return CommandException.failed(
-        problem + "; " + remedy, e instanceof ClusterException ? e.getCause() : e);
   }
 }

@@ -1,6 +1,7 @@
 package dev.tidemark.cli.backup.load;
 
 import dev.tidemark.cli.backup.store.BackupDirectory;
+import dev.tidemark.cli.backup.store.ChunkFiles;
 import dev.tidemark.cli.backup.store.Generation;
 import dev.tidemark.cli.backup.store.SavedCluster;
 import dev.tidemark.cli.backup.store.SavedTopic;
@@ -18,7 +19,6 @@ import dev.tidemark.protocol.field.RestoreField;
 import dev.tidemark.server.diagnosis.Phrases;
 import dev.tidemark.server.link.TopicFacts;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -130,7 +130,7 @@ public record OnlineRestore(ClusterAccess cluster, BackupDirectory directory, Op
     if (!damage.isEmpty()) {
       throw CommandException.failed(
           "nothing is restored, because of damage in %s; 'tidemark backup --verify %s' shows which other --generation or --topic is intact"
-              .formatted(damage.get(0), directory.root()));
+              .formatted(damage.get(0), directory.location()));
     }
   }
 
@@ -173,7 +173,7 @@ public record OnlineRestore(ClusterAccess cluster, BackupDirectory directory, Op
     List<ClusterAccess.Task> tasks = new ArrayList<>();
     for (RestoredTopic topic : topics) {
       for (TopicPartition partition : topic.partitions()) {
-        Path files = directory.partition(topic.saved().id(), partition.partition());
+        ChunkFiles files = directory.partition(topic.saved().id(), partition.partition());
         tasks.add(
             leaders -> {
               var target = new LeaderTarget(leaders, cluster.retries, partition, topic.restoreId());
@@ -261,7 +261,7 @@ public record OnlineRestore(ClusterAccess cluster, BackupDirectory directory, Op
     String command =
         "tidemark restore --from %s --generation %d --topic %s%s --group %s%s"
             .formatted(
-                CommandText.quote(directory.root().toString()),
+                CommandText.quote(directory.location()),
                 saved.generation(),
                 saved.name(),
                 topic.name().equals(saved.name()) ? "" : " --as " + topic.name(),

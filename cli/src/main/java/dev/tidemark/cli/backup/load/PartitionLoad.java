@@ -1,6 +1,7 @@
 package dev.tidemark.cli.backup.load;
 
 import dev.tidemark.cli.backup.store.Chunk;
+import dev.tidemark.cli.backup.store.ChunkFiles;
 import dev.tidemark.cli.backup.store.ChunkReader;
 import dev.tidemark.cli.backup.store.SavedTopic;
 import dev.tidemark.cli.backup.transfer.ClusterException;
@@ -9,7 +10,6 @@ import dev.tidemark.protocol.batch.BatchFilter;
 import dev.tidemark.protocol.batch.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 
 /**
  * Writes a partition's committed records at their offsets, from wherever the target's log ends.
@@ -21,7 +21,7 @@ final class PartitionLoad {
   /** Half of what a batch or a segment can span. */
   private static final long MAX_GAP = 1 << 30;
 
-  private final Path directory;
+  private final ChunkFiles files;
   private final SavedTopic.Partition saved;
   private final LogTarget target;
   private final Progress progress;
@@ -34,8 +34,8 @@ final class PartitionLoad {
   /** The offset after the pending batches. */
   private long nextOffset;
 
-  PartitionLoad(Path directory, SavedTopic.Partition saved, LogTarget target, Progress progress) {
-    this.directory = directory;
+  PartitionLoad(ChunkFiles files, SavedTopic.Partition saved, LogTarget target, Progress progress) {
+    this.files = files;
     this.saved = saved;
     this.target = target;
     this.progress = progress;
@@ -46,7 +46,7 @@ final class PartitionLoad {
     progress.expect(
         -Chunk.bytesOf(
             saved.chunks().stream().filter(one -> one.endOffset() <= writtenOffset).toList()));
-    Uncommitted uncommitted = Uncommitted.in(directory, saved.chunks());
+    Uncommitted uncommitted = Uncommitted.in(files, saved);
     while (writtenOffset < saved.endOffset()) {
       nextOffset = writtenOffset;
       pending.clear();
@@ -61,7 +61,7 @@ final class PartitionLoad {
       if (chunk.endOffset() <= nextOffset) {
         continue;
       }
-      try (ChunkReader reader = new ChunkReader(directory, chunk)) {
+      try (ChunkReader reader = files.read(chunk)) {
         for (ByteBuffer batch = reader.next(); batch != null; batch = reader.next()) {
           if (isWanted(header.wrap(batch, 0)) && !uncommitted.contains(header)) {
             header.makePlain();
@@ -118,7 +118,7 @@ final class PartitionLoad {
     if (writtenOffset == sentOffset) {
       throw new ClusterException(
           "a partition ends at offset %d, inside a batch of %s; delete its topic"
-              .formatted(sentOffset, directory),
+              .formatted(sentOffset, files),
           null);
     }
     progress.advance(batches.limit());

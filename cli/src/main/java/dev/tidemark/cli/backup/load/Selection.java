@@ -7,7 +7,6 @@ import dev.tidemark.cli.backup.store.SavedTopic;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.server.diagnosis.Phrases;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -26,7 +25,8 @@ public record Selection(List<RestoredTopic> topics, @Nullable SavedCluster clust
     List<Integer> numbers = directory.numbers();
     if (number != null && !numbers.contains(number)) {
       throw CommandException.failed(
-          "%s has no generation %d; choose one of %s".formatted(directory.root(), number, numbers));
+          "%s has no generation %d; choose one of %s"
+              .formatted(directory.location(), number, numbers));
     }
     Generation generation = directory.read(number == null ? numbers.get(0) : number);
     List<RestoredTopic> topics = new ArrayList<>();
@@ -62,13 +62,14 @@ public record Selection(List<RestoredTopic> topics, @Nullable SavedCluster clust
               .filter(topic -> number == null ? topic.bytes() > 0 : topic.generation() == number)
               .toList();
       SavedTopic chosen =
-          requireOne(name, preferred.isEmpty() && !isPruned ? copies : preferred, directory.root());
+          requireOne(
+              name, preferred.isEmpty() && !isPruned ? copies : preferred, directory.location());
       topics.add(new RestoredTopic(chosen, newName == null ? name : newName));
     }
     return new Selection(topics, null);
   }
 
-  private static SavedTopic requireOne(String name, List<SavedTopic> copies, Path root)
+  private static SavedTopic requireOne(String name, List<SavedTopic> copies, String root)
       throws CommandException {
     if (copies.isEmpty()) {
       throw CommandException.failed(

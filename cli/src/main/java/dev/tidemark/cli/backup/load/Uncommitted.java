@@ -1,19 +1,20 @@
 package dev.tidemark.cli.backup.load;
 
 import dev.tidemark.cli.backup.store.Chunk;
+import dev.tidemark.cli.backup.store.ChunkFiles;
 import dev.tidemark.cli.backup.store.ChunkReader;
+import dev.tidemark.cli.backup.store.SavedTopic;
 import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.protocol.batch.BatchRecords;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** The transactions in a partition's copy that were aborted, or have no marker there. */
+/** The transactions in a partition's copy that were aborted, or had not committed at its end. */
 final class Uncommitted {
   /** By producer id, the first offset and the end offset of each. */
   private final Map<Long, NavigableMap<Long, Long>> ranges = new HashMap<>();
@@ -24,17 +25,20 @@ final class Uncommitted {
 
   private Uncommitted() {}
 
-  static Uncommitted in(Path directory, List<Chunk> chunks) throws IOException {
+  static Uncommitted in(ChunkFiles files, SavedTopic.Partition saved) throws IOException {
     Uncommitted found = new Uncommitted();
     BatchHeader header = new BatchHeader();
-    for (Chunk chunk : chunks.stream().filter(Chunk::transactional).toList()) {
-      try (ChunkReader reader = new ChunkReader(directory, chunk)) {
+    for (Chunk chunk : saved.chunks().stream().filter(Chunk::transactional).toList()) {
+      try (ChunkReader reader = files.read(chunk)) {
         for (ByteBuffer batch = reader.next(); batch != null; batch = reader.next()) {
           if (header.wrap(batch, 0).isTransactional()) {
             found.add(header, batch);
           }
         }
       }
+    }
+    if (saved.committedProducers() != null) {
+      saved.committedProducers().forEach(found.open::remove);
     }
     List.copyOf(found.open.keySet()).forEach(producer -> found.abort(producer, Long.MAX_VALUE));
     return found;

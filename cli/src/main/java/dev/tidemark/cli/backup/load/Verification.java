@@ -2,12 +2,11 @@ package dev.tidemark.cli.backup.load;
 
 import dev.tidemark.cli.backup.store.BackupDirectory;
 import dev.tidemark.cli.backup.store.Chunk;
-import dev.tidemark.cli.backup.store.ChunkReader;
+import dev.tidemark.cli.backup.store.ChunkFiles;
 import dev.tidemark.cli.backup.store.DamagedFileException;
 import dev.tidemark.cli.backup.store.SavedTopic;
 import dev.tidemark.cli.backup.transfer.Progress;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -43,10 +42,10 @@ public final class Verification {
     return damage;
   }
 
-  private void verify(Path partition, Chunk chunk) throws IOException {
+  private void verify(ChunkFiles partition, Chunk chunk) throws IOException {
     Chunk known = intact.get(chunk.file());
     if (known == null || known.bytes() < chunk.bytes()) {
-      ChunkReader.verify(partition, chunk);
+      partition.verify(chunk);
       intact.put(chunk.file(), chunk);
     }
   }

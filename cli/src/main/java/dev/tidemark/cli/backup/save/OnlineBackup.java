@@ -18,7 +18,6 @@ import dev.tidemark.server.diagnosis.Phrases;
 import dev.tidemark.server.link.TopicFacts;
 import dev.tidemark.server.survey.HiddenTopics;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -46,7 +45,7 @@ public final class OnlineBackup {
   private final Set<String> failedTopics = ConcurrentHashMap.newKeySet();
 
   /** The command's options. */
-  public record Options(double bytesPerSecond, int keep, Duration keepDeleted, boolean isQuick) {}
+  public record Options(double bytesPerSecond, boolean isQuick) {}
 
   public OnlineBackup(ClusterAccess cluster, BackupDirectory directory, Options options) {
     this.cluster = cluster;
@@ -54,7 +53,9 @@ public final class OnlineBackup {
     this.options = options;
   }
 
-  public void run() throws IOException, CommandException, ClusterException, InterruptedException {
+  /** Returns the new generation. Throws if that is incomplete. */
+  public Generation run()
+      throws IOException, CommandException, ClusterException, InterruptedException {
     Retries retries = cluster.retries;
     String clusterId =
         retries.call(
@@ -63,7 +64,7 @@ public final class OnlineBackup {
     SortedMap<String, TopicFacts> topics = describeTopics();
     MetadataBackup state = new MetadataBackup(cluster);
     Map<String, Integer> factors = state.factorsAfterMoves();
-    directory.prune(options.keep, true);
+    directory.prune(true);
     SavedCluster metadata = state.read();
     // Before the end offsets, so that the backup has all that the groups had read or written.
     var offsets = retries.call("read the groups' offsets", () -> state.offsets(topics.keySet()));
@@ -82,9 +83,18 @@ public final class OnlineBackup {
     SortedMap<String, TopicFacts> unread = stillExisting(topics);
     saved.addAll(carryOver(unread));
     var generation =
-        new Generation(Generation.VERSION, number, clusterId, startedMs, saved, metadata);
+        new Generation(
+            directory.formatFor(false),
+            number,
+            clusterId,
+            startedMs,
+            saved,
+            metadata,
+            0,
+            "this build cannot cut",
+            List.copyOf(unread.keySet()));
     directory.commit(generation);
-    directory.prune(options.keep, !unread.isEmpty());
+    directory.prune(!unread.isEmpty());
     System.out.printf(
         "Saved and verified %s, of which %s were copied.%n",
         generation.describe(), Phrases.megabytes((double) copiedBytes));
@@ -93,6 +103,7 @@ public final class OnlineBackup {
           "generation %d has only an earlier copy, or none, of %s; see 'tidemark doctor', and run the backup again"
               .formatted(number, String.join(", ", unread.keySet())));
     }
+    return generation;
   }
 
   private void readPrevious(String clusterId) throws IOException, CommandException {
@@ -102,7 +113,7 @@ public final class OnlineBackup {
         if (!previous.clusterId().equals(clusterId)) {
           throw CommandException.failed(
               "%s has backups of the cluster %s, but this is %s; give each cluster its own directory"
-                  .formatted(directory.root(), previous.clusterId(), clusterId));
+                  .formatted(directory.location(), previous.clusterId(), clusterId));
         }
         previous.topics().forEach(topic -> previousById.put(topic.id(), topic));
         return;
@@ -112,7 +123,7 @@ public final class OnlineBackup {
     }
     if (!directory.numbers().isEmpty()) {
       throw CommandException.failed(
-          directory.root()
+          directory.location()
               + " has no intact generation, and a backup would delete its records; choose another --to");
     }
   }
@@ -208,7 +219,7 @@ public final class OnlineBackup {
     for (SavedTopic topic : previousById.values()) {
       TopicFacts live = unread.get(topic.name());
       long deletedMs = topic.wasDeleted() ? topic.deletedMs() : startedMs;
-      long expiryMs = deletedMs + options.keepDeleted.toMillis();
+      long expiryMs = deletedMs + directory.keepDeleted().toMillis();
       if (live != null && live.id().toString().equals(topic.id())) {
         kept.add(topic);
       } else if (startedMs < expiryMs) {

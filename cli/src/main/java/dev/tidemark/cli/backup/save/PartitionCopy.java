@@ -58,7 +58,7 @@ final class PartitionCopy {
         copyMore();
       }
     }
-    return new SavedTopic.Partition(startOffset, nextOffset, writer.finish());
+    return new SavedTopic.Partition(startOffset, nextOffset, writer.finish(), null);
   }
 
   /** Whether most of the planned records were deleted before they could be copied. */

@@ -4,15 +4,13 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.cli.backup.store.BackupDirectory;
 import dev.tidemark.cli.backup.store.Chunk;
-import dev.tidemark.cli.backup.store.ChunkReader;
-import dev.tidemark.cli.backup.store.ChunkWriter;
+import dev.tidemark.cli.backup.store.ChunkFiles;
 import dev.tidemark.cli.backup.store.DamagedFileException;
 import dev.tidemark.cli.backup.store.SavedTopic;
 import dev.tidemark.cli.backup.transfer.ClusterException;
 import dev.tidemark.cli.backup.transfer.Progress;
 import dev.tidemark.server.link.TopicFacts;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +42,7 @@ final class TopicCopy {
     this.topic = topic;
     this.ranges = ranges;
     for (int index = 0; index < ranges.size(); index++) {
-      List<Chunk> chunks = ChunkWriter.progress(pathOf(index));
+      List<Chunk> chunks = filesOf(index).progress();
       if (chunks.isEmpty() && previous != null && index < previous.partitions().size()) {
         chunks = previous.partitions().get(index).chunks();
       }
@@ -76,7 +74,7 @@ final class TopicCopy {
     return configured < 0 ? Long.MAX_VALUE : configured;
   }
 
-  private Path pathOf(int index) {
+  private ChunkFiles filesOf(int index) {
     return directory.partition(topic.id().toString(), index);
   }
 
@@ -101,9 +99,9 @@ final class TopicCopy {
       try {
         for (Chunk chunk : earlier.get(index)) {
           if (onlySizes) {
-            ChunkReader.requirePresent(pathOf(index), chunk);
+            filesOf(index).requirePresent(chunk);
           } else {
-            ChunkReader.verify(pathOf(index), chunk);
+            filesOf(index).verify(chunk);
           }
           intact.add(chunk);
           progress.advance(chunk.bytes());
@@ -120,7 +118,7 @@ final class TopicCopy {
   void copy(int index, LogSource source, Progress progress)
       throws IOException, ClusterException, InterruptedException {
     LogRanges.Range range = ranges.get(index);
-    try (var writer = new ChunkWriter(pathOf(index), earlier.get(index), range.startOffset())) {
+    try (var writer = filesOf(index).write(earlier.get(index), range.startOffset())) {
       PartitionCopy copy = new PartitionCopy(source, writer, range, progress);
       copied.put(index, copy.run());
       // Without retention, its consumer has deleted the records, as Kafka Streams does.

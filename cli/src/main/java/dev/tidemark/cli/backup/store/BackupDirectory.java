@@ -12,6 +12,7 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -36,6 +37,9 @@ public final class BackupDirectory implements AutoCloseable {
   private final Path root;
   private final @Nullable FileChannel lock;
 
+  private int keep;
+  private Duration keepDeleted = Duration.ZERO;
+
   private record Format(int version) {}
 
   private BackupDirectory(Path root, @Nullable FileChannel lock) {
@@ -48,7 +52,8 @@ public final class BackupDirectory implements AutoCloseable {
   }
 
   /** Creates the directory if it is missing or empty. */
-  public static BackupDirectory forWriting(Path root) throws IOException, CommandException {
+  public static BackupDirectory forWriting(Path root, int keep, Duration keepDeleted)
+      throws IOException, CommandException {
     PrivateFiles.createDirectories(root);
     if (!Set.of("lost+found").containsAll(new FileDirectory(root).list()) && !isAt(root)) {
       throw CommandException.failed(
@@ -64,6 +69,8 @@ public final class BackupDirectory implements AutoCloseable {
       throw CommandException.failed(
           "another backup is writing to " + root + "; wait until it has finished");
     }
+    directory.keep = keep;
+    directory.keepDeleted = keepDeleted;
     return directory;
   }
 
@@ -90,13 +97,28 @@ public final class BackupDirectory implements AutoCloseable {
     }
   }
 
-  public Path root() {
-    return root;
+  /** The target, as a command would name it. */
+  public String location() {
+    return root.toString();
   }
 
-  /** The directory of a partition's chunks. */
-  public Path partition(String topicId, int index) {
-    return root.resolve(DATA).resolve(Uuid.fromString(topicId) + "-" + index);
+  /** How long the last copy of a deleted topic stays. */
+  public Duration keepDeleted() {
+    return keepDeleted;
+  }
+
+  /** Whether reading all reused files in each run would cost too much. */
+  public boolean isQuickByDefault() {
+    return false;
+  }
+
+  /** The format of the next generation: the oldest whose readers would not misread it. */
+  public int formatFor(boolean hasCut) {
+    return hasCut ? Generation.VERSION : Generation.FIRST_VERSION;
+  }
+
+  public ChunkFiles partition(String topicId, int index) {
+    return new ChunkFiles(root.resolve(DATA).resolve(Uuid.fromString(topicId) + "-" + index));
   }
 
   /** The numbers of the generations, newest first. */
@@ -116,7 +138,7 @@ public final class BackupDirectory implements AutoCloseable {
 
   public Generation read(int number) throws IOException, CommandException {
     int version = JsonFiles.read(fileOf(number), Format.class).version();
-    if (version != Generation.VERSION) {
+    if (version < Generation.FIRST_VERSION || version > Generation.VERSION) {
       throw CommandException.failed(
           "%s has backup format %d, but this release reads format %d; use the release that wrote it"
               .formatted(fileOf(number), version, Generation.VERSION));
@@ -140,10 +162,10 @@ public final class BackupDirectory implements AutoCloseable {
    *
    * @param keepsProgress whether what an unfinished backup has copied stays
    */
-  public void prune(int keep, boolean keepsProgress) throws IOException, CommandException {
+  public void prune(boolean keepsProgress) throws IOException, CommandException {
     try (FileLock readers = tryLock(READERS_BYTE)) {
       if (readers != null) {
-        Set<String> used = pruneGenerations(keep);
+        Set<String> used = pruneGenerations();
         for (String name : new FileDirectory(root.resolve(DATA)).list()) {
           prunePartition(root.resolve(DATA).resolve(name), used, keepsProgress);
         }
@@ -152,7 +174,7 @@ public final class BackupDirectory implements AutoCloseable {
   }
 
   /** Returns the names of the files that are still used, which are unique across partitions. */
-  private Set<String> pruneGenerations(int keep) throws IOException, CommandException {
+  private Set<String> pruneGenerations() throws IOException, CommandException {
     Set<String> used = new HashSet<>();
     int kept = 0;
     for (int number : numbers()) {

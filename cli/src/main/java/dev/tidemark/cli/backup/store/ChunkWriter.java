@@ -96,6 +96,24 @@ public final class ChunkWriter implements AutoCloseable {
     JsonFiles.write(directory.resolve(PROGRESS_FILE), chunks, false);
   }
 
+  /** All chunks so far. The last may not be stored yet. This does no I/O. */
+  public List<Chunk> chunks() {
+    List<Chunk> all = new ArrayList<>(chunks);
+    if (open != null) {
+      all.add(open.sum.build());
+    }
+    return all;
+  }
+
+  /**
+   * Closes the open file until the next append, so that a run can keep a writer for each partition.
+   *
+   * @param isUrgent whether other partitions wait to be copied up to a cut
+   */
+  public void pause(boolean isUrgent) throws IOException {
+    sync();
+  }
+
   /** Returns all chunks, once what was appended is synced and has been read back. */
   public List<Chunk> finish() throws IOException {
     sync();

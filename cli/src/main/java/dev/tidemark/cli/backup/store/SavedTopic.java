@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.TopicConfig;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The copy of a topic.
@@ -34,8 +35,17 @@ public record SavedTopic(
           TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
           TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG);
 
-  /** One partition. Its first chunk may have batches below the start offset. */
-  public record Partition(long startOffset, long endOffset, List<Chunk> chunks) {}
+  /**
+   * One partition. Its first chunk may have batches below the start offset.
+   *
+   * @param committedProducers those whose last transaction has committed, although its marker
+   *     follows the end offset; null in format 2
+   */
+  public record Partition(
+      long startOffset,
+      long endOffset,
+      List<Chunk> chunks,
+      @Nullable List<Long> committedProducers) {}
 
   /** A group's committed offset, or a share group's start offset. */
   public record GroupOffset(

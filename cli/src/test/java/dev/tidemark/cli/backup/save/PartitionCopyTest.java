@@ -3,6 +3,7 @@ package dev.tidemark.cli.backup.save;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.cli.backup.store.Chunk;
+import dev.tidemark.cli.backup.store.ChunkFiles;
 import dev.tidemark.cli.backup.store.ChunkReader;
 import dev.tidemark.cli.backup.store.ChunkWriter;
 import dev.tidemark.cli.backup.transfer.Progress;
@@ -73,7 +74,7 @@ class PartitionCopyTest {
 
   private Map<Long, Integer> copy() throws Exception {
     var range = new LogRanges.Range(startOffset, log.lastKey() + 1, 0);
-    try (ChunkWriter writer = new ChunkWriter(dir, chunks, startOffset)) {
+    try (ChunkWriter writer = new ChunkFiles(dir).write(chunks, startOffset)) {
       chunks =
           new PartitionCopy(
                   (offset, onlyOne) -> read(offset), writer, range, new Progress("", 0, 0))
@@ -86,7 +87,7 @@ class PartitionCopyTest {
   private Map<Long, Integer> contentsOf(List<Chunk> some) throws IOException {
     Map<Long, Integer> copied = new TreeMap<>();
     for (Chunk chunk : some) {
-      try (ChunkReader reader = new ChunkReader(dir, chunk)) {
+      try (ChunkReader reader = new ChunkFiles(dir).read(chunk)) {
         for (ByteBuffer batch = reader.next(); batch != null; batch = reader.next()) {
           BatchHeader header = new BatchHeader().wrap(batch, 0);
           assertThat(copied.put(header.baseOffset(), header.leaderEpoch())).isNull();
