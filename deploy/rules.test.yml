@@ -204,6 +204,28 @@ tests:
           - exp_labels: { severity: warning, instance: b1 }
             exp_annotations: { summary: "Retention or compaction has stalled on b1. Run: tidemark doctor" }
 
+  - name: BackupOverdue
+    interval: 1m
+    input_series:
+      - { series: 'tidemark_backup_age_seconds{job="stopped", instance="b1"}', values: 0+60x20 }
+      - { series: 'tidemark_backup_max_age_seconds{job="stopped", instance="b1"}', values: 660x20 }
+      - { series: 'tidemark_backup_age_seconds{job="weekly", instance="b1"}', values: 604000+60x20 }
+      - { series: 'tidemark_backup_max_age_seconds{job="weekly", instance="b1"}', values: 691200x20 }
+      - { series: 'tidemark_backup_age_seconds{job="running", instance="b1"}', values: 30x20 }
+      - { series: 'tidemark_backup_age_seconds{job="running", instance="cut-off"}', values: 0+60x20 }
+      - { series: 'tidemark_backup_max_age_seconds{job="running", instance="b1"}', values: 660x20 }
+      - { series: 'tidemark_backup_age_seconds{job="ahead", instance="b1"}', values: _x12 -7200x7 }
+      - { series: 'tidemark_backup_max_age_seconds{job="ahead", instance="b1"}', values: 660x20 }
+    alert_rule_test:
+      - { alertname: TidemarkBackupOverdue, eval_time: 11m }
+      - alertname: TidemarkBackupOverdue
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: stopped }
+            exp_annotations: { summary: "The cluster has had no complete backup within its limit. Run: tidemark doctor" }
+          - exp_labels: { severity: warning, job: ahead }
+            exp_annotations: { summary: "The cluster has had no complete backup within its limit. Run: tidemark doctor" }
+
   - name: ReplicaRepaired
     interval: 1m
     input_series:

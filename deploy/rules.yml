@@ -142,6 +142,14 @@ groups:
         annotations:
           summary: "Retention or compaction has stalled on {{ $labels.instance }}. Run: tidemark doctor"
 
+      # A node that is cut off knows only an older backup. A time in the future would hide a stop.
+      - alert: TidemarkBackupOverdue
+        expr: abs(min by (job) (tidemark_backup_age_seconds)) > max by (job) (tidemark_backup_max_age_seconds)
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "The cluster has had no complete backup within its limit. Run: tidemark doctor"
+
       - alert: TidemarkReplicaRepaired
         expr: >-
           increase(tidemark_scrub_repaired_ranges_total[1h]) > 0

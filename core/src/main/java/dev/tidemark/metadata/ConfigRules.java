@@ -126,6 +126,7 @@ public final class ConfigRules {
     for (Map.Entry<String, String> config : proposed.entrySet()) {
       if (!config.getValue().equals(current.get(config.getKey()))) {
         MoveKeys.checkResource(name, config.getKey());
+        BackupKeys.checkResource(name, config.getKey());
         checkBrokerKey(config.getKey(), config.getValue());
       }
     }

@@ -17,6 +17,7 @@ public final class DynamicOnlyKeys {
 
   static {
     KEYS.putAll(MoveKeys.KEYS);
+    KEYS.putAll(BackupKeys.KEYS);
   }
 
   private DynamicOnlyKeys() {}

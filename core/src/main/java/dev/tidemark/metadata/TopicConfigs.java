@@ -62,7 +62,7 @@ public final class TopicConfigs {
     Set<String> topics = new TreeSet<>();
     for (ConfigResource resource : changes.changes().keySet()) {
       if (resource.type() == ConfigResource.Type.BROKER) {
-        all = true;
+        all |= !BackupKeys.isOnlyChange(delta, resource);
       } else if (resource.type() == ConfigResource.Type.TOPIC) {
         topics.add(resource.name());
       }

@@ -226,7 +226,8 @@ public final class Broker {
         new ControllerMetrics(
             dataShards.view()::image,
             controlPlane.known()::current,
-            controlPlane.controller()::uncleanElections);
+            controlPlane.controller()::uncleanElections,
+            data.clock());
     return dataShards.all().get(shard).metrics(shard == 0 ? controller : null);
   }
 

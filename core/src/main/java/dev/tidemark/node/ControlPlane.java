@@ -262,7 +262,8 @@ final class ControlPlane {
 
   /** Use on the control shard, after {@link #open}. */
   ControllerMetrics controllerMetrics() {
-    return new ControllerMetrics(this::committed, () -> active, controller()::uncleanElections);
+    return new ControllerMetrics(
+        this::committed, () -> active, controller()::uncleanElections, control.clock());
   }
 
   /** Call on the control shard. */

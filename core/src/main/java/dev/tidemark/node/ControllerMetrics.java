@@ -1,6 +1,8 @@
 package dev.tidemark.node;
 
+import dev.tidemark.env.Clock;
 import dev.tidemark.membership.ActiveController;
+import dev.tidemark.metadata.LastBackup;
 import dev.tidemark.metrics.MetricVisitor;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -12,18 +14,21 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code kafka_controller_*} metrics and a controller's readiness. Use on the shard that owns
- * the state which the constructor's suppliers read.
+ * The metrics of the whole cluster, and a controller's readiness. Use on the shard that owns the
+ * state which the constructor's suppliers read.
  */
 public final class ControllerMetrics {
   private final Supplier<MetadataImage> metadata;
   private final Supplier<ActiveController> controller;
   private final LongSupplier uncleanElections;
+  private final Clock clock;
 
   ControllerMetrics(
       Supplier<MetadataImage> metadata,
       Supplier<ActiveController> controller,
-      LongSupplier uncleanElections) {
+      LongSupplier uncleanElections,
+      Clock clock) {
+    this.clock = clock;
     this.uncleanElections = uncleanElections;
     this.metadata = metadata;
     this.controller = controller;
@@ -61,6 +66,12 @@ public final class ControllerMetrics {
         "kafka_controller_controllerstats_uncleanleaderelections_total",
         List.of(),
         uncleanElections.getAsLong());
+    LastBackup.of(image, clock.wallMs())
+        .ifPresent(
+            last -> {
+              visitor.gauge("tidemark_backup_age_seconds", List.of(), last.ageMs() / 1000);
+              visitor.gauge("tidemark_backup_max_age_seconds", List.of(), last.maxAgeMs() / 1000);
+            });
   }
 
   private static void gauge(MetricVisitor visitor, String name, long value) {

@@ -7,6 +7,7 @@ import dev.tidemark.config.InvalidConfigException;
 import dev.tidemark.config.LogCleanerConfig;
 import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.env.ConnectionBounds;
+import dev.tidemark.metadata.BackupKeys;
 import dev.tidemark.metadata.EffectiveConfigs;
 import dev.tidemark.metadata.MetadataListener;
 import java.util.List;
@@ -71,7 +72,8 @@ final class DynamicBrokerConfig implements MetadataListener {
     boolean isAffected =
         delta.configsDelta() != null
             && delta.configsDelta().changes().keySet().stream()
-                .anyMatch(resource -> resource.type() == ConfigResource.Type.BROKER);
+                .filter(resource -> resource.type() == ConfigResource.Type.BROKER)
+                .anyMatch(resource -> !BackupKeys.isOnlyChange(delta, resource));
     if (isAffected) {
       apply(image);
     }

@@ -93,9 +93,9 @@ class MonitoringIT {
               .replace("$topic", ".*")
               .replace("$__rate_interval", "1m"));
     }
-    // This cluster has no link; LinkMetricsTest checks those names.
+    // This cluster has no link and no backup; LinkMetricsTest and BackupAgeTest check those names.
     Matcher metric =
-        Pattern.compile("(kafka|tidemark)_(?!finding_rank|link_)\\w+")
+        Pattern.compile("(kafka|tidemark)_(?!finding_rank|link_|backup_)\\w+")
             .matcher(Files.readString(Prometheus.DEPLOY.resolve("rules.yml")));
     while (metric.find()) {
       prometheus.await(metric.group());

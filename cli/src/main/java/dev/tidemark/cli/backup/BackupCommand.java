@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.cli.backup.save.OnlineBackup;
 import dev.tidemark.cli.backup.store.BackupDirectory;
+import dev.tidemark.cli.backup.store.DamagedFileException;
 import dev.tidemark.cli.backup.store.Generation;
 import dev.tidemark.cli.backup.transfer.ClusterAccess;
 import dev.tidemark.cli.backup.transfer.ClusterException;
@@ -13,10 +14,13 @@ import dev.tidemark.cli.common.ExitCodes;
 import dev.tidemark.cli.node.ConfigOptions;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,6 +42,7 @@ public final class BackupCommand implements Callable<Integer> {
   @Mixin TransferOptions transfer = new TransferOptions();
   @Mixin StoreOptions store = new StoreOptions();
   @Mixin HistoryOptions history = new HistoryOptions();
+  @Mixin ScheduleOptions schedule = new ScheduleOptions();
 
   @Option(
       names = "--to",
@@ -68,6 +73,7 @@ public final class BackupCommand implements Callable<Integer> {
     if (Stream.of(to, verify, list).filter(Objects::nonNull).count() != 1) {
       throw CommandException.usage("use one of --to DIR, --verify DIR and --list DIR");
     }
+    schedule.validate(to != null);
     if (to == null) {
       inspect(verify != null ? verify : requireNonNull(list));
     } else if (options == null) {
@@ -97,17 +103,84 @@ public final class BackupCommand implements Callable<Integer> {
 
   private void backUpOnline(String root) throws CommandException, InterruptedException {
     history.validate();
-    try (ClusterAccess cluster = transfer.connect(bootstrap);
+    // With --every, a mistake in the file or the addresses must not wait for a retry.
+    bootstrap.reloaded().disconnect();
+    StopSignal signal = new StopSignal(schedule.every != null);
+    try (signal) {
+      if (schedule.every == null) {
+        long unused = backUp(root, 0);
+      } else {
+        new BackupSchedule(schedule.every, BackupSchedule.Timer.SYSTEM, this::report)
+            .run(minAgeMs -> backUp(root, minAgeMs));
+      }
+    }
+  }
+
+  /** A {@link BackupSchedule.Job}. */
+  private long backUp(String root, long minAgeMs) throws CommandException, InterruptedException {
+    long startNs = System.nanoTime();
+    BootstrapOptions connection = bootstrap.reloaded();
+    try (ClusterAccess cluster = transfer.connect(connection);
         BackupDirectory directory = store.forWriting(root, history)) {
-      var chosen =
-          new OnlineBackup.Options(
-              transfer.bytesPerSecond, isQuick || directory.isQuickByDefault());
-      Generation unused = new OnlineBackup(cluster, directory, chosen).run();
+      long waitMs = minAgeMs == 0 ? 0 : untilDueMs(cluster, directory, minAgeMs);
+      if (waitMs == 0) {
+        var chosen =
+            new OnlineBackup.Options(
+                transfer.bytesPerSecond, isQuick || directory.isQuickByDefault());
+        Generation generation = new OnlineBackup(cluster, directory, chosen).run();
+        new BackupRecorder(cluster, connection)
+            .record(
+                generation, schedule.maxAgeAfter(Duration.ofNanos(System.nanoTime() - startNs)));
+      }
+      return waitMs;
     } catch (IOException | ClusterException e) {
       throw StoreOptions.failure(
           e,
           root,
-          "earlier generations are unharmed. Correct this, and run the command again to continue");
+          "earlier generations are unharmed"
+              + (schedule.every == null
+                  ? ". Correct this, and run the command again to continue"
+                  : ""));
+    } finally {
+      connection.disconnect();
+    }
+  }
+
+  /** A generation that is damaged, from the future or of another cluster postpones nothing. */
+  private static long untilDueMs(ClusterAccess cluster, BackupDirectory directory, long minAgeMs)
+      throws IOException, CommandException, ClusterException, InterruptedException {
+    List<Integer> numbers = directory.numbers();
+    if (numbers.isEmpty()) {
+      return 0;
+    }
+    Generation newest;
+    try {
+      newest = directory.read(numbers.get(0));
+    } catch (DamagedFileException e) {
+      return 0; // the run reports it
+    }
+    String clusterId =
+        cluster.retries.call(
+            "describe the cluster", () -> cluster.admin.describeCluster().clusterId().get());
+    long ageMs = System.currentTimeMillis() - newest.startedMs();
+    if (ageMs < 0 || ageMs >= minAgeMs || !newest.clusterId().equals(clusterId)) {
+      return 0;
+    }
+    System.out.printf("It is too early for another backup after %s.%n", newest.describe());
+    return minAgeMs - ageMs;
+  }
+
+  /** Prints a failure as if it had ended the command, with the remedy for a denial. */
+  private void report(Exception failure) {
+    CommandLine line = requireNonNull(spec).commandLine();
+    try {
+      int unused =
+          line.getExecutionExceptionHandler()
+              .handleExecutionException(failure, line, line.getParseResult());
+    } catch (Exception e) {
+      throw new IllegalStateException(e);
+    } finally {
+      bootstrap.disconnect();
     }
   }
 }

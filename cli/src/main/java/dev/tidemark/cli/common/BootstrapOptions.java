@@ -53,6 +53,29 @@ public final class BootstrapOptions {
     return other;
   }
 
+  /**
+   * Returns these options as if the command had just started: the file is read again, and no server
+   * is known to respond. Throws if the file or an address is invalid.
+   */
+  public BootstrapOptions reloaded() throws CommandException {
+    BootstrapOptions fresh = new BootstrapOptions();
+    fresh.servers = servers;
+    fresh.commandConfig = commandConfig;
+    fresh.advice = advice;
+    fresh.caller = Caller.of(fresh.configs());
+    List<ServerAddress> unused = fresh.addresses();
+    return fresh;
+  }
+
+  /** Closes the connections that {@link #caller} has kept. */
+  public void disconnect() {
+    if (caller != null) {
+      caller.close();
+    }
+    caller = null;
+    responding = null;
+  }
+
   /** Whether the options name brokers, so that no default applies. */
   public boolean namesServers() throws CommandException {
     return servers != null || configs().containsKey("bootstrap.servers");

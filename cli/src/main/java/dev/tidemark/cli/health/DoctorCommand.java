@@ -7,12 +7,14 @@ import dev.tidemark.cli.common.OutputOptions;
 import dev.tidemark.cli.common.TextTable;
 import dev.tidemark.cli.common.WaitNotice;
 import dev.tidemark.config.HostPort;
+import dev.tidemark.metadata.LastBackup;
 import dev.tidemark.server.call.Caller;
 import dev.tidemark.server.contract.Finding.Severity;
 import dev.tidemark.server.diagnosis.BootstrapChecks;
 import dev.tidemark.server.diagnosis.Cause;
 import dev.tidemark.server.diagnosis.Diagnosis;
 import dev.tidemark.server.diagnosis.Doctor;
+import dev.tidemark.server.diagnosis.Phrases;
 import dev.tidemark.server.survey.ClusterCalls;
 import java.io.IOException;
 import java.util.List;
@@ -72,6 +74,12 @@ public final class DoctorCommand implements Callable<Integer> {
     diagnosis.unknown().forEach(line -> System.out.println("Not checked: " + line));
     if (diagnosis.tolerance() != null) {
       System.out.println(diagnosis.tolerance().statement());
+    }
+    LastBackup backup = diagnosis.lastBackup();
+    if (backup != null) {
+      System.out.printf(
+          "The last complete backup is %s old.%n",
+          Phrases.duration(Math.max(0, backup.ageMs()) / 1000));
     }
     System.out.printf(
         "Brokers: %d. Partitions: %d. Findings: %d%s.%n",

@@ -4,6 +4,7 @@ import static org.apache.kafka.common.acl.AclOperation.ALTER_CONFIGS;
 import static org.apache.kafka.common.acl.AclOperation.DESCRIBE_CONFIGS;
 
 import dev.tidemark.acl.Permissions;
+import dev.tidemark.metadata.BackupKeys;
 import dev.tidemark.network.Request;
 import dev.tidemark.protocol.TopicLink;
 import java.util.stream.Stream;
@@ -74,11 +75,13 @@ final class ConfigAccessRules {
         .remove(
             resources,
             one ->
-                checkAlteration(
-                    caller,
-                    one.resourceType(),
-                    one.resourceName(),
-                    one.configs().stream().map(config -> config.name())),
+                recordsBackup(one) && caller.hasOnCluster(AclOperation.ALTER)
+                    ? Errors.NONE
+                    : checkAlteration(
+                        caller,
+                        one.resourceType(),
+                        one.resourceName(),
+                        one.configs().stream().map(config -> config.name())),
             (response, one, error) ->
                 response.setResponses(
                     Filter.plus(
@@ -89,6 +92,15 @@ final class ConfigAccessRules {
                             .setErrorCode(error.code())
                             .setErrorMessage(error.message()))))
         .admitIfAny(resources);
+  }
+
+  /** The permission for a backup's cut also suffices to record that backup. */
+  private static boolean recordsBackup(
+      IncrementalAlterConfigsRequestData.AlterConfigsResource resource) {
+    return resource.resourceType() == ConfigResource.Type.BROKER.id()
+        && resource.resourceName().isEmpty()
+        && !resource.configs().isEmpty()
+        && resource.configs().stream().allMatch(config -> BackupKeys.contains(config.name()));
   }
 
   private static Errors checkAlteration(

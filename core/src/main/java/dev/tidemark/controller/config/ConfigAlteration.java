@@ -2,6 +2,7 @@ package dev.tidemark.controller.config;
 
 import dev.tidemark.controller.decision.Decision;
 import dev.tidemark.controller.election.PartitionPolicy;
+import dev.tidemark.metadata.BackupKeys;
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.ConfigRules;
 import dev.tidemark.metadata.RejectedException;
@@ -96,6 +97,7 @@ public final class ConfigAlteration {
         }
         LinkConfigRules.keepOmitted(current, proposed);
         ReplacedDirectories.keepOmitted(current, proposed);
+        BackupKeys.keepOmitted(current, proposed);
         records.addAll(decideOne(image, commit, links, resource, current, proposed));
       } catch (RejectedException e) {
         result.setErrorCode(e.error().code()).setErrorMessage(e.message());

@@ -1,5 +1,6 @@
 package dev.tidemark.server.diagnosis;
 
+import dev.tidemark.metadata.LastBackup;
 import dev.tidemark.server.contract.Finding;
 import dev.tidemark.server.contract.Finding.Severity;
 import dev.tidemark.server.contract.Tolerance;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param findings every finding by itself: each cause, followed by its consequences
  * @param unknown what could not be checked, and why
  * @param tolerance null without an active controller, or if ACLs hide topics
+ * @param lastBackup null if the cluster has recorded none
  */
 public record Diagnosis(
     int brokers,
@@ -21,7 +23,8 @@ public record Diagnosis(
     List<Cause> causes,
     List<Finding> findings,
     List<String> unknown,
-    @Nullable Tolerance tolerance) {
+    @Nullable Tolerance tolerance,
+    @Nullable LastBackup lastBackup) {
   public Diagnosis withoutInfo() {
     return new Diagnosis(
         brokers,
@@ -29,7 +32,8 @@ public record Diagnosis(
         causes.stream().filter(one -> one.severity() != Severity.INFO).toList(),
         findings.stream().filter(one -> one.severity() != Severity.INFO).toList(),
         unknown,
-        tolerance);
+        tolerance,
+        lastBackup);
   }
 
   /** Returns this diagnosis with a finding that outranks all others. */
@@ -49,7 +53,8 @@ public record Diagnosis(
         Stream.concat(Stream.of(cause), causes.stream()).toList(),
         Stream.concat(Stream.of(first), findings.stream()).toList(),
         unknown,
-        tolerance);
+        tolerance,
+        lastBackup);
   }
 
   /** Returns this diagnosis with options appended to its commands. */
@@ -60,6 +65,7 @@ public record Diagnosis(
         causes.stream().map(one -> one.withOptions(options)).toList(),
         findings.stream().map(one -> one.withOptions(options)).toList(),
         unknown,
-        tolerance);
+        tolerance,
+        lastBackup);
   }
 }

@@ -1,5 +1,6 @@
 package dev.tidemark.server.diagnosis;
 
+import dev.tidemark.metadata.LastBackup;
 import dev.tidemark.monitor.SnapshotQuery;
 import dev.tidemark.replica.losttail.LostTailEntry;
 import dev.tidemark.server.contract.Finding;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.Node;
 
 /** Runs all checks on a survey. */
@@ -81,6 +83,8 @@ public final class Doctor {
     TopicChecks.checkRestores(survey, found);
     LinkChecks.run(survey, found);
     survey.snapshots().forEach(snapshot -> HealingChecks.run(snapshot, found));
+    Optional<LastBackup> backup = BackupChecks.lastBackup(survey);
+    backup.ifPresent(last -> BackupChecks.run(last, found));
     found.addAll(risks);
     QueuedMoves queued = new QueuedMoves(survey);
     survey
@@ -94,7 +98,8 @@ public final class Doctor {
         survey.partitions().size(),
         CauseGroup.of(found),
         unknown,
-        survey.tolerance());
+        survey.tolerance(),
+        backup.orElse(null));
   }
 
   /** Returns what could not be checked, and why. */

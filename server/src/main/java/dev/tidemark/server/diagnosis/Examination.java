@@ -1,5 +1,6 @@
 package dev.tidemark.server.diagnosis;
 
+import dev.tidemark.metadata.LastBackup;
 import dev.tidemark.server.contract.Finding.Severity;
 import dev.tidemark.server.contract.Tolerance;
 import java.util.Collection;
@@ -19,7 +20,8 @@ record Examination(
     int partitions,
     List<CauseGroup> groups,
     List<String> unknown,
-    @Nullable Tolerance tolerance) {
+    @Nullable Tolerance tolerance,
+    @Nullable LastBackup lastBackup) {
   Diagnosis diagnosis() {
     return new Diagnosis(
         brokers,
@@ -27,7 +29,8 @@ record Examination(
         groups.stream().map(CauseGroup::summary).toList(),
         groups.stream().flatMap(CauseGroup::findings).toList(),
         unknown,
-        tolerance);
+        tolerance,
+        lastBackup);
   }
 
   Examination withoutInfo() {
@@ -61,6 +64,6 @@ record Examination(
   }
 
   private Examination with(List<CauseGroup> others) {
-    return new Examination(brokers, partitions, others, unknown, tolerance);
+    return new Examination(brokers, partitions, others, unknown, tolerance, lastBackup);
   }
 }

@@ -1,6 +1,7 @@
 package dev.tidemark.server.survey;
 
 import dev.tidemark.config.SupportedConfigs;
+import dev.tidemark.metadata.BackupKeys;
 import dev.tidemark.metadata.CordonedBrokers;
 import dev.tidemark.monitor.ReplicationSnapshot;
 import dev.tidemark.monitor.SnapshotQuery;
@@ -45,6 +46,8 @@ public record BrokerReport(
           CONTROLLERS,
           SELECTOR,
           CordonedBrokers.KEY,
+          BackupKeys.TIMESTAMP,
+          BackupKeys.MAX_AGE,
           SupportedConfigs.TIDEMARK_SINGLE_MACHINE.name(),
           "leader.replication.throttled.rate",
           "follower.replication.throttled.rate");

@@ -10,7 +10,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class DiagnosisCacheTest {
-  private static final Examination HEALTHY = new Examination(3, 1, List.of(), List.of(), null);
+  private static final Examination HEALTHY =
+      new Examination(3, 1, List.of(), List.of(), null, null);
 
   private final List<CompletableFuture<Examination>> runs = new ArrayList<>();
   private long nowMs;

@@ -5,6 +5,7 @@ import dev.tidemark.cli.backup.store.SavedTopic;
 import dev.tidemark.cli.backup.transfer.ClusterAccess;
 import dev.tidemark.cli.backup.transfer.ClusterException;
 import dev.tidemark.cli.backup.transfer.Retries;
+import dev.tidemark.metadata.BackupKeys;
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.MoveKeys;
 import dev.tidemark.protocol.TopicLink;
@@ -44,6 +45,7 @@ record MetadataBackup(ClusterAccess cluster) {
   static boolean isPortable(String key) {
     return !TopicLink.isLinkKey(key)
         && !key.contains(".replication.throttled.")
+        && !BackupKeys.contains(key)
         && !key.equals(MoveKeys.THROTTLED_RATE)
         && !key.equals(CommitConfig.DRAINING);
   }
@@ -98,7 +100,7 @@ record MetadataBackup(ClusterAccess cluster) {
           described.getValue().entries().stream().filter(one -> one.source() == source).toList()) {
         if (entry.value() != null && isPortable(entry.name())) {
           values.put(entry.name(), entry.value());
-        } else {
+        } else if (!BackupKeys.contains(entry.name())) {
           omitted.add("the config " + entry.name());
         }
       }
