@@ -8,8 +8,10 @@ import dev.tidemark.cli.common.FailureText;
 import dev.tidemark.server.fs.FileOperationException;
 import java.io.IOException;
 import java.nio.file.Path;
+import picocli.CommandLine.Command;
 
 /** The options that say how the target of online backups is reached. */
+@Command
 final class StoreOptions {
   /** Whether the target has online backups, rather than the backup of a stopped node. */
   boolean isOnline(String target) {
