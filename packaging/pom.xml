@@ -96,9 +96,13 @@
                   <conffile>true</conffile>
                 </data>
                 <data>
-                  <type>file</type>
-                  <src>${project.basedir}/src/deb/tidemark.service</src>
-                  <dst>/usr/lib/systemd/system/tidemark.service</dst>
+                  <type>files</type>
+                  <paths>
+                    <path>${project.basedir}/src/deb/tidemark.service</path>
+                    <path>${project.basedir}/src/deb/tidemark-backup.service</path>
+                    <path>${project.basedir}/src/deb/tidemark-backup.timer</path>
+                  </paths>
+                  <dst>/usr/lib/systemd/system</dst>
                 </data>
               </dataSet>
             </configuration>

@@ -13,6 +13,8 @@ from machine import CHECKOUT, STAND_INS, TARGET, Machine, NodeTest, documented
 INSTALL = f"dpkg --install /packaging/target/{DEB.name}"
 UNIT = "/usr/lib/systemd/system/tidemark.service"
 ENABLED = "/etc/systemd/system/multi-user.target.wants/tidemark.service"
+BACKUP = "/usr/lib/systemd/system/tidemark-backup"
+TIMER_ENABLED = "/etc/systemd/system/timers.target.wants/tidemark-backup.timer"
 CONSUME = "tidemark consume tides --from-beginning --max-messages 1"
 
 
@@ -24,15 +26,40 @@ def debian() -> Machine:
 
 
 class DebTest(NodeTest):
-    def test_the_documented_commands_start_a_node_and_removal_stops_it(self) -> None:
+    def with_a_node(self) -> Machine:
+        """Follows the manual to a running node."""
         machine = debian()
         shutil.copy(STAND_INS / "systemctl", machine.path("/usr/bin"))
         machine.path("/run/systemd/system").mkdir(parents=True, exist_ok=True)
         machine.path(ENABLED).parent.mkdir(parents=True, exist_ok=True)
         self.addCleanup(machine.run, "systemctl stop tidemark.service")
         (block,) = documented("packages.md", "Debian")
+        machine.run(["bash", "-ec", block], variables={"HOME": "/root"})
+        return machine
+
+    def test_backups_are_off_until_the_documented_commands_turn_them_on(self) -> None:
+        machine = self.with_a_node()
+        verify = f"systemd-analyze verify {BACKUP}.service {BACKUP}.timer"
+        self.assertEqual(machine.run(verify), "")
+        self.assertFalse(machine.path(TIMER_ENABLED).is_symlink())
+        self.assertFalse(machine.path("/etc/default/tidemark-backup").exists())
+        machine.run("tidemark produce tides", text="high\n")
+        (block,) = documented("backup.md", "With systemd")
 
         machine.run(["bash", "-ec", block], variables={"HOME": "/root"})
+
+        self.assertTrue(machine.path(TIMER_ENABLED).is_symlink())
+        listing = "tidemark backup --list /var/backups/tidemark"
+        self.assertIn("tides", machine.run(listing, "tidemark:tidemark"))
+        self.assertIn("The last complete backup is", machine.run("tidemark doctor"))
+        machine.run("dpkg --purge tidemark")
+        stopped = machine.path("/run/tidemark-backup.stopped").read_text()
+        self.assertIn("tidemark-backup.timer", stopped)
+        self.assertFalse(machine.path(TIMER_ENABLED).is_symlink())
+        self.assertTrue(any(machine.path("/var/backups/tidemark").iterdir()))
+
+    def test_the_documented_commands_start_a_node_and_removal_stops_it(self) -> None:
+        machine = self.with_a_node()
 
         machine.run("tidemark produce tides", text="high\n")
         self.assertFalse(machine.path("/var/lib/tidemark/.cache").exists())

@@ -9,6 +9,8 @@ import dev.tidemark.process.PreviousRelease;
 import dev.tidemark.process.ReturningNode;
 import dev.tidemark.server.Version;
 import dev.tidemark.testing.Await;
+import java.io.InputStream;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -80,7 +82,13 @@ class RollbackIT {
     roll(Installation.get(), Version.current(), 2);
     jobs.assertOnlyNewJobsAreDelivered("on the new release");
     CHANGES.forEach(this::command);
+    Path backups = Installation.get().newDirectory("backups");
+    CommandUnderTest.run(
+            InputStream.nullInputStream(), "backup", "--to=" + backups, "-b", cluster.bootstrap())
+        .requireSuccess();
     List<String> changed = describeMetadata();
+    long backupMs = lastBackupMs();
+    assertThat(backupMs).isPositive();
     assertThat(String.join("", changed)).contains("7654321", "1234", "alice", "1000000");
     for (ReturningNode node : nodes) {
       Await.until("a metadata snapshot", node::hasNewSnapshot);
@@ -92,7 +100,13 @@ class RollbackIT {
     jobs.assertOnlyNewJobsAreDelivered("on the last release");
     assertThat(describeMetadata()).isEqualTo(changed);
 
+    var onLastRelease =
+        CommandUnderTest.run(
+            InputStream.nullInputStream(), "backup", "--to=" + backups, "-b", cluster.bootstrap());
+    assertThat(onLastRelease.requireSuccess().err()).contains("has not recorded this backup");
+
     roll(Installation.get(), Version.current(), 3);
+    assertThat(lastBackupMs()).isEqualTo(backupMs);
     endTheWayBack();
     assertThat(describeMetadata()).isEqualTo(changed);
   }
@@ -137,7 +151,18 @@ class RollbackIT {
 
   private List<String> describeMetadata() {
     cluster.awaitMetadata();
-    return QUERIES.stream().map(line -> command(line).out()).toList();
+    // The last release keeps the record of a backup, but hides the values of configs it lacks.
+    return QUERIES.stream()
+        .map(line -> command(line).out().replaceAll("(tidemark\\.backup\\.\\S+).*", "$1"))
+        .map(text -> text.replaceAll(" +", " "))
+        .toList();
+  }
+
+  private long lastBackupMs() throws Exception {
+    return CommandUnderTest.against(cluster.bootstrap(), "", "doctor --format json")
+        .json()
+        .at("/lastBackup/timestampMs")
+        .asLong();
   }
 
   private CommandUnderTest command(String line) {
