@@ -9,6 +9,7 @@ import dev.tidemark.config.AuthorizerConfigs;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.ReplicationConfig;
 import dev.tidemark.config.SupportedConfigs;
+import dev.tidemark.cut.ShardCut;
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Shard;
@@ -106,7 +107,8 @@ final class DataShard {
       Mirrors mirrors,
       ShardStorage storage,
       ServingLease lease,
-      ShardPartitions partitions) {}
+      ShardPartitions partitions,
+      ShardCut cut) {}
 
   DataShard(
       Shared node,
@@ -218,7 +220,15 @@ final class DataShard {
             new CoordinatorProofs(router, view, shard.inApplicationTime().clock()));
 
     view.addListener(lease); // must follow the listener that applies roles
-    wired = new Wired(membership, replication, mirrors, storage, lease, owned(gates, replication));
+    wired =
+        new Wired(
+            membership,
+            replication,
+            mirrors,
+            storage,
+            lease,
+            owned(gates, replication),
+            new ShardCut(partitions, replication.cutHold(), shard));
   }
 
   private ReadGates gates(LeadershipProof leadership, Replication replication) {
@@ -385,6 +395,10 @@ final class DataShard {
 
   Mirrors mirrors() {
     return wired().mirrors;
+  }
+
+  ShardCut cut() {
+    return wired().cut;
   }
 
   ServingLease lease() {

@@ -42,6 +42,8 @@ import dev.tidemark.api.group.SyncGroupHandler;
 import dev.tidemark.api.group.TxnOffsetCommitHandler;
 import dev.tidemark.api.transaction.MarkerWriter;
 import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.cut.BrokerCut;
+import dev.tidemark.cut.CutHandler;
 import dev.tidemark.env.LogLevels;
 import dev.tidemark.env.Shard;
 import dev.tidemark.group.GroupCoordination;
@@ -188,7 +190,7 @@ final class Handlers {
             () -> logs.logConfig(Topic.TRANSACTION_STATE_TOPIC_NAME).syncBeforeAck());
     transactions = new Transactions(config, peers, partitions, producerIds, markers);
     transactions.register(registry, first.lease());
-    registerLogDirs(registry, first.router(), logs::logDirStatuses);
+    registerLogDirs(registry, peers, first.router(), logs::logDirStatuses);
     registerMetadata(registry, membership, freeSpace);
     registerTopics(registry, controller, freeSpace);
     registerConfigs(registry, controller);
@@ -209,27 +211,33 @@ final class Handlers {
     }
   }
 
-  /** Registers the APIs for log directories and lost tails. */
+  /** Registers the APIs for log directories, and those that travel in their tagged fields. */
   private void registerLogDirs(
-      HandlerRegistry registry, PartitionRouter router, Supplier<List<LogDirStatus>> dirs) {
+      HandlerRegistry registry,
+      InterBroker brokers,
+      PartitionRouter router,
+      Supplier<List<LogDirStatus>> dirs) {
     LostTailAccess tails = new BrokerLostTails(shards.map(DataShard::lostTails));
     ShardCalls<LogDirMoveAccess> moves = shards.map(shard -> shard.storage().logs().moves());
     registry
         .add(
             ApiKeys.DESCRIBE_LOG_DIRS,
             ApiRule.DESCRIBE_LOG_DIRS,
-            new LostTailHandler(
-                new SnapshotHandler(
-                    new CheckHandler(
-                        new CompareHandler(
-                            new DescribeLogDirsHandler(router, dirs, moves, data.timers()),
-                            shards.map(shard -> shard.storage().comparer().followerCalls()),
-                            shards.local().replication()::servesFollowersOn),
-                        shards.map(shard -> shard.storage().scrubber()),
+            new CutHandler(
+                new LostTailHandler(
+                    new SnapshotHandler(
+                        new CheckHandler(
+                            new CompareHandler(
+                                new DescribeLogDirsHandler(router, dirs, moves, data.timers()),
+                                shards.map(shard -> shard.storage().comparer().followerCalls()),
+                                shards.local().replication()::servesFollowersOn),
+                            shards.map(shard -> shard.storage().scrubber()),
+                            data.background()),
+                        monitor,
                         data.background()),
-                    monitor,
-                    data.background()),
-                tails))
+                    tails),
+                brokers,
+                new BrokerCut(shards.map(DataShard::cut), data.clock())))
         .add(
             ApiKeys.ALTER_REPLICA_LOG_DIRS,
             ApiRule.ALTER_REPLICA_LOG_DIRS,

@@ -25,10 +25,13 @@ public record LeaderCompaction(PartitionLeader leader) {
     }
   }
 
-  /** Whether the next mark must wait, because a comparison needs logs that hold still. */
+  /**
+   * Whether the next mark must wait, because a comparison or a backup needs logs that hold still.
+   */
   public boolean isHeld() {
     long nowMs = leader.context().clock().monotonicMs();
-    return leader.followerProofs().stream().anyMatch(follower -> follower.holdsCompaction(nowMs));
+    return leader.cutHold().defersRemovalsOf(leader)
+        || leader.followerProofs().stream().anyMatch(follower -> follower.holdsCompaction(nowMs));
   }
 
   /** Other records will take the offsets that an unfinished copy lacks when it is elected. */

@@ -226,6 +226,9 @@ public final class PartitionLeader extends PartitionReplica {
     if (drain == null) {
       drain = new LeaderDrain(this);
       observers.onLogEnd(this);
+      if (cutHold().holdsCommits()) {
+        advanceHighWatermark();
+      }
     }
     return drain;
   }
@@ -410,7 +413,8 @@ public final class PartitionLeader extends PartitionReplica {
    * {@code endOffsetExclusive}: immediately, or after a sync if the topic requires one.
    */
   public void whenStored(long endOffsetExclusive, WaitingAcknowledgement acknowledgement) {
-    await(waitingForSync, storedEndOffset(), endOffsetExclusive, acknowledgement);
+    long reached = cutHold().defersCommitOf(this) ? committedEndOffset() : storedEndOffset();
+    await(waitingForSync, reached, endOffsetExclusive, acknowledgement);
   }
 
   /** Syncs this replica's log whatever the topic's config, and then runs the callback. */
@@ -480,7 +484,20 @@ public final class PartitionLeader extends PartitionReplica {
     }
   }
 
+  public CutHold cutHold() {
+    return context().cutHold();
+  }
+
+  void onCommitsReleased() {
+    if (!isStopped()) {
+      log().status().guard("commit", this::advanceHighWatermark);
+    }
+  }
+
   private void advanceHighWatermark() {
+    if (cutHold().defersCommitOf(this)) {
+      return;
+    }
     long storedEnd = storedEndOffset();
     waitingForSync.completeUpTo(storedEnd);
     long end = isUnderMinIsr() ? highWatermark() : committableEnd(storedEnd);

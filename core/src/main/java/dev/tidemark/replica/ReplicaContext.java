@@ -29,7 +29,8 @@ public record ReplicaContext(
     FollowerContacts contacts,
     long lostTailMaxBytes,
     ReplicaRepairs repairs,
-    WriteBack writeBack) {
+    WriteBack writeBack,
+    CutHold cutHold) {
   /** A context in which no replica is compared, withdrawn or flushed early. */
   public ReplicaContext(
       int brokerId,
@@ -54,6 +55,7 @@ public record ReplicaContext(
         contacts,
         lostTailMaxBytes,
         ReplicaRepairs.NONE,
-        new WriteBack(0));
+        new WriteBack(0),
+        new CutHold());
   }
 }

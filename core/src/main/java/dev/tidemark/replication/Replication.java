@@ -12,6 +12,7 @@ import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.RegisteredShards;
 import dev.tidemark.protocol.field.ShardRouteField;
 import dev.tidemark.replica.Checkpoints;
+import dev.tidemark.replica.CutHold;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.ReplicaContext;
 import dev.tidemark.replica.ReplicaRepairs;
@@ -49,6 +50,7 @@ public final class Replication {
   private final IsrProposals proposals;
   private final ReplicaRepairs repairs;
   private final FollowerContacts contacts = new FollowerContacts();
+  private final CutHold cutHold = new CutHold();
   private final StepBudget steps;
   private final ReplicaContext shared;
   private final ReplicaRounds rounds;
@@ -134,7 +136,12 @@ public final class Replication {
         contacts,
         config.lostTailMaxBytes(),
         repairs,
-        new WriteBack(config.writeBackBytes()));
+        new WriteBack(config.writeBackBytes()),
+        cutHold);
+  }
+
+  public CutHold cutHold() {
+    return cutHold;
   }
 
   private ReplicaFetcher newFetcher(ReplicaFetchers.Source source) {

@@ -133,13 +133,16 @@ class OnlineBackupTest extends WithBackedUpCluster {
     cluster.write("single", List.of("a"));
     cluster.create(new NewTopic("t", Map.of(0, List.of(3, 2, 1))));
     cluster.write("t", LARGE);
-    var running = background.submit(() -> backup("--rate 1MB"));
+    var running = background.submit(() -> backup("--rate 1MB --timeout 10s"));
     Await.until("the first batches", () -> files(".log").size() == 2);
 
     cluster.kill(3);
 
-    assertThat(running.get().requireSuccess().err())
-        .containsPattern("Copying: .* MB of 3.* MB, about .* left");
+    assertThat(running.get().exitCode()).isEqualTo(ExitCodes.FAILURE);
+    assertThat(running.get().err())
+        .containsPattern("Copying: .* MB of 3.* MB, about .* left")
+        .contains("only an earlier copy, or none, of single;")
+        .doesNotContain("not one instant");
     requireRestores("", "copy", cluster.read("t"));
     CommandUnderTest partial = backup("--timeout 1s --keep 1");
     assertThat(partial.exitCode()).isEqualTo(ExitCodes.FAILURE);

@@ -84,7 +84,7 @@ class OnlineRestoreTest extends WithBackedUpCluster {
         }
       }
       cluster.write("t", List.of("plain"));
-      assertThat(backup("--timeout 300ms").requireSuccess().err()).contains("open in t-0");
+      backup("").requireSuccess();
       producer.commitTransaction();
     }
     backup("").requireSuccess();

@@ -9,6 +9,8 @@ import static org.apache.kafka.common.acl.AclOperation.READ;
 import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
 import dev.tidemark.acl.Permissions;
+import dev.tidemark.cut.CutField;
+import dev.tidemark.cut.CutRequest;
 import dev.tidemark.network.AccessRule;
 import dev.tidemark.network.Request;
 import dev.tidemark.protocol.field.LostTailField;
@@ -30,6 +32,12 @@ final class LogDirRules {
     DescribeLogDirsRequestData data = request.data(DescribeLogDirsRequestData.class);
     if (CompareField.isIn(data) && !AccessRule.cluster(CLUSTER_ACTION).admit(request, caller)) {
       return false;
+    }
+    CutRequest.Step step = CutField.stepIn(data);
+    if (step != null) {
+      // Its handler then ignores the other fields.
+      return AccessRule.cluster(step.isFromBackup() ? ALTER : CLUSTER_ACTION)
+          .admit(request, caller);
     }
     String lostTailCommand = LostTailField.commandIn(data);
     if (lostTailCommand != null) {

@@ -30,6 +30,9 @@ final class RecordDeletion {
       LoggerFactory.getLogger("dev.tidemark.partition.RecordDeletion");
   private static final long TO_HIGH_WATERMARK = -1;
 
+  /** A request with a shorter timeout does not wait for a backup, since it could fail by that. */
+  private static final int MIN_DEFERRED_TIMEOUT_MS = 10_000;
+
   private final Partitions partitions;
   private final Timers timers;
 
@@ -60,21 +63,31 @@ final class RecordDeletion {
         PartitionLeader leader = partitions.find(topic.name(), requested.partitionIndex());
         if (leader != null) {
           proofs.expectAnother();
-          partitions
-              .proofs()
-              .prove(
-                  leader,
-                  isProven -> {
-                    if (!isProven) {
-                      unproven.add(leader);
-                    }
-                    proofs.arrive();
-                  });
+          Runnable prove = () -> prove(leader, unproven, proofs);
+          if (data.timeoutMs() >= MIN_DEFERRED_TIMEOUT_MS
+              && leader.cutHold().defersRemovalsOf(leader)) {
+            leader.cutHold().whenRemovalsResume(prove);
+          } else {
+            prove.run();
+          }
         }
       }
     }
     proofs.arrive();
     return waiting;
+  }
+
+  private void prove(PartitionLeader leader, Set<PartitionLeader> unproven, Join proofs) {
+    partitions
+        .proofs()
+        .prove(
+            leader,
+            isProven -> {
+              if (!isProven) {
+                unproven.add(leader);
+              }
+              proofs.arrive();
+            });
   }
 
   private void deleteAll(

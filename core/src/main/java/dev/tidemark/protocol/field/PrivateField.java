@@ -291,6 +291,12 @@ public enum PrivateField {
       "DescribeLogDirsRequest DescribeLogDirsResponse",
       "see `CompareField`",
       "A leader's calls that compare a follower's log with its own, and their results."),
+  CUT(
+      10_160,
+      Release.FIFTH,
+      "DescribeLogDirsRequest DescribeLogDirsResponse",
+      "see `CutField`",
+      "A step in finding the offsets of one instant, for a backup."),
   CLOSED_BYTES(
       10_130,
       Release.FOURTH,

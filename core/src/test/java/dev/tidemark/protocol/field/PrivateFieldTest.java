@@ -59,6 +59,7 @@ class PrivateFieldTest {
             PROMOTION 10000 THIRD
             OWN_REQUEST 10100 SECOND
             WITNESS 10160 FIFTH
+            CUT 10160 FIFTH
             RECORDED_LEADERS 10160 FIFTH
             SOLE_VOTER 10042 SECOND
             LINEAGE 10140 FOURTH

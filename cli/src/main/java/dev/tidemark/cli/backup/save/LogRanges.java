@@ -19,15 +19,15 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Decides up to which offsets a backup copies.
- *
- * <p>A transaction's commit is acknowledged before its markers are written. So the end offsets are
- * read only once the transactions that were open at the start have ended, or have had the time to.
+ * Reads where the logs of some topics start and end. It omits all partitions of a topic that is
+ * deleted meanwhile, or of which one is unavailable.
  */
-final class LogRanges {
+final class LogRanges implements AutoCloseable {
   private static final Duration TRANSACTION_WAIT = Duration.ofSeconds(10);
 
   private final ClusterAccess cluster;
@@ -49,25 +49,40 @@ final class LogRanges {
     }
   }
 
-  private LogRanges(ClusterAccess cluster, Leaders leaders, Collection<TopicFacts> topics) {
+  LogRanges(ClusterAccess cluster, Collection<TopicFacts> topics) {
     this.cluster = cluster;
-    this.leaders = leaders;
+    this.leaders = cluster.newLeaders();
     this.topics = new ArrayList<>(topics);
   }
 
-  /** Omits all partitions of a topic that is deleted meanwhile, or of which one is unavailable. */
-  static Map<TopicPartition, Range> of(ClusterAccess cluster, Collection<TopicFacts> topics)
-      throws ClusterException, InterruptedException {
-    try (Leaders leaders = cluster.newLeaders()) {
-      return new LogRanges(cluster, leaders, topics).decide();
-    }
+  Map<TopicPartition, Long> starts() throws InterruptedException {
+    return read(OffsetKind.LOG_START, any -> true);
   }
 
-  private Map<TopicPartition, Range> decide() throws ClusterException, InterruptedException {
-    Map<TopicPartition, Long> starts = read(OffsetKind.LOG_START);
-    awaitTransactions(read(OffsetKind.HIGH_WATERMARK));
-    Map<TopicPartition, Long> ends = read(OffsetKind.HIGH_WATERMARK);
-    Map<TopicPartition, Long> sizes = sizes();
+  Map<TopicPartition, Range> current(boolean withSizes)
+      throws ClusterException, InterruptedException {
+    return join(
+        starts(), read(OffsetKind.HIGH_WATERMARK, any -> true), withSizes ? sizes() : Map.of());
+  }
+
+  /**
+   * A transaction's commit is acknowledged before its markers are written. So this reads the end
+   * offsets once the transactions that are open now have ended, or have had the time to.
+   *
+   * @param first the topics whose ends are read before the others
+   */
+  Map<TopicPartition, Range> afterTransactions(Map<TopicPartition, Long> starts, Set<String> first)
+      throws InterruptedException {
+    awaitTransactions(read(OffsetKind.HIGH_WATERMARK, any -> true));
+    Map<TopicPartition, Long> ends = read(OffsetKind.HIGH_WATERMARK, first::contains);
+    ends.putAll(read(OffsetKind.HIGH_WATERMARK, name -> !first.contains(name)));
+    return join(starts, ends, Map.of());
+  }
+
+  private Map<TopicPartition, Range> join(
+      Map<TopicPartition, Long> starts,
+      Map<TopicPartition, Long> ends,
+      Map<TopicPartition, Long> sizes) {
     Map<TopicPartition, Range> ranges = new HashMap<>();
     for (TopicPartition one : TopicFacts.partitionsOf(topics)) {
       ranges.put(
@@ -80,14 +95,17 @@ final class LogRanges {
     return ranges;
   }
 
-  private Map<TopicPartition, Long> read(OffsetKind kind) throws InterruptedException {
+  private Map<TopicPartition, Long> read(OffsetKind kind, Predicate<String> names)
+      throws InterruptedException {
+    List<TopicFacts> wanted = topics.stream().filter(topic -> names.test(topic.name())).toList();
     Map<TopicPartition, Long> found = new HashMap<>();
     try {
-      cluster.retries.call("read the offsets", () -> kind.read(leaders, topics, found));
+      cluster.retries.call("read the offsets", () -> kind.read(leaders, wanted, found));
     } catch (ClusterException e) {
       System.err.println("Warning: " + e.getMessage() + ".");
     }
-    topics.removeIf(topic -> !found.keySet().containsAll(topic.topicPartitions()));
+    topics.removeIf(
+        topic -> names.test(topic.name()) && !found.keySet().containsAll(topic.topicPartitions()));
     return found;
   }
 
@@ -126,5 +144,10 @@ final class LogRanges {
               }
             });
     return sizes;
+  }
+
+  @Override
+  public void close() {
+    leaders.close();
   }
 }

@@ -141,8 +141,7 @@ record MetadataBackup(ClusterAccess cluster) {
   /** The groups' offsets by topic. */
   Map<String, List<SavedTopic.GroupOffset>> offsets(Set<String> topics)
       throws IOException, InterruptedException {
-    requireCoordinators();
-    Map<String, List<SavedTopic.GroupOffset>> byTopic = new HashMap<>();
+    Map<String, List<SavedTopic.GroupOffset>> byTopic = shareOffsets();
     GroupOffsets groups = cluster.groups;
     for (var committed : groups.read(groups.groups(ANY_NAME), topics, false).entrySet()) {
       TopicPartition partition = committed.getKey().partition();
@@ -157,6 +156,15 @@ record MetadataBackup(ClusterAccess cluster) {
                   offset.offset(),
                   offset.metadata()));
     }
+    return byTopic;
+  }
+
+  /** The share groups' start offsets by topic. */
+  Map<String, List<SavedTopic.GroupOffset>> shareOffsets()
+      throws IOException, InterruptedException {
+    requireCoordinators();
+    Map<String, List<SavedTopic.GroupOffset>> byTopic = new HashMap<>();
+    GroupOffsets groups = cluster.groups;
     for (String group : groups.shareGroups(ANY_NAME)) {
       for (var start : groups.startOffsets(group).entrySet()) {
         byTopic

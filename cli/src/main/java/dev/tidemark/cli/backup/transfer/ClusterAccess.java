@@ -13,6 +13,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.Queue;
 import java.util.Set;
@@ -47,6 +48,10 @@ public final class ClusterAccess implements AutoCloseable {
   private static final int TOPICS_PER_REQUEST = 500;
 
   private final Map<String, String> configs = new HashMap<>();
+
+  /** Kept from pass to pass, so that the one after a cut need not connect and authenticate. */
+  private final Queue<Leaders> idle = new ConcurrentLinkedQueue<>();
+
   public final ClusterCalls calls;
   public final Admin admin;
   public final GroupOffsets groups;
@@ -158,16 +163,20 @@ public final class ClusterAccess implements AutoCloseable {
 
   private boolean drain(Queue<Task> queue)
       throws IOException, ClusterException, InterruptedException {
-    try (Leaders leaders = newLeaders()) {
+    Leaders leaders = Objects.requireNonNullElseGet(idle.poll(), this::newLeaders);
+    try {
       for (Task task = queue.poll(); task != null; task = queue.poll()) {
         task.run(leaders);
       }
+    } finally {
+      idle.add(leaders);
     }
     return true;
   }
 
   @Override
   public void close() {
+    idle.forEach(Leaders::close);
     admin.close(Duration.ZERO);
   }
 }

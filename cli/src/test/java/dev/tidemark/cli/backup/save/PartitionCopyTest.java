@@ -7,6 +7,8 @@ import dev.tidemark.cli.backup.store.ChunkFiles;
 import dev.tidemark.cli.backup.store.ChunkReader;
 import dev.tidemark.cli.backup.store.ChunkWriter;
 import dev.tidemark.cli.backup.transfer.Progress;
+import dev.tidemark.cut.CutRange;
+import dev.tidemark.log.common.LogId;
 import dev.tidemark.protocol.batch.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,6 +22,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -31,10 +34,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A copy equals its log, whatever happens to the log between two runs or two reads. */
 class PartitionCopyTest {
+  private static final long DAY_MS = 86_400_000;
+
   /** By offset, the leader epoch of a batch with one record. */
   private final NavigableMap<Long, Integer> log = new TreeMap<>();
 
   private final Map<Long, Runnable> beforeReading = new HashMap<>();
+  private final LogSource source = (offset, onlyOne) -> read(offset);
+  private final Progress progress = new Progress("", 0, 0);
   private List<Chunk> chunks = List.of();
   private long startOffset;
   private int epoch;
@@ -75,11 +82,9 @@ class PartitionCopyTest {
   private Map<Long, Integer> copy() throws Exception {
     var range = new LogRanges.Range(startOffset, log.lastKey() + 1, 0);
     try (ChunkWriter writer = new ChunkFiles(dir).write(chunks, startOffset)) {
-      chunks =
-          new PartitionCopy(
-                  (offset, onlyOne) -> read(offset), writer, range, new Progress("", 0, 0))
-              .run()
-              .chunks();
+      new PartitionCopy(new BatchSink.Stored(writer), startOffset, DAY_MS)
+          .catchUp(source, range, true, progress);
+      chunks = writer.finish();
     }
     return contentsOf(chunks);
   }
@@ -144,15 +149,81 @@ class PartitionCopyTest {
     assertThat(copy()).isEqualTo(log);
   }
 
+  private PartitionCopy afterOnePass(ChunkWriter writer, long deleteRetentionMs) throws Exception {
+    var copy = new PartitionCopy(new BatchSink.Stored(writer), startOffset, deleteRetentionMs);
+    copy.catchUp(source, new LogRanges.Range(startOffset, log.lastKey() + 1, 0), false, progress);
+    return copy;
+  }
+
+  private CutRange cut() {
+    return new CutRange(new LogId("t", 0, Uuid.ONE_UUID), epoch, startOffset, log.lastKey() + 1);
+  }
+
   @ParameterizedTest
   @ValueSource(longs = {0, 2})
-  void recordsThatExpireDuringARunAreReplacedByLaterOnes(long offset) throws Exception {
+  void recordsThatExpireDuringAPassAreReplacedByThoseOfTheCut(long offset) throws Exception {
     beforeReading.put(
         offset,
         () -> {
           append(5, 12);
           startOffset = 7;
         });
-    assertThat(copy()).isEqualTo(log.tailMap(7L));
+    try (ChunkWriter writer = new ChunkFiles(dir).write(chunks, 0)) {
+      assertThat(afterOnePass(writer, DAY_MS).finish(source, cut(), progress)).isNull();
+      assertThat(contentsOf(writer.finish())).isEqualTo(log.tailMap(7L));
+    }
+  }
+
+  @Test
+  void aFinishEndsAtTheCutAndKeepsWhatWasPurgedAfterItWasCopied() throws Exception {
+    try (ChunkWriter writer = new ChunkFiles(dir).write(chunks, 0)) {
+      PartitionCopy copy = afterOnePass(writer, DAY_MS);
+      append(5, 7);
+      CutRange cut = cut();
+      append(7, 9);
+      startOffset = 5;
+
+      assertThat(copy.finish(source, cut, progress)).isNull();
+
+      assertThat(copy.startOffset()).isZero();
+      assertThat(copy.hasGap()).isFalse();
+      assertThat(contentsOf(writer.finish())).isEqualTo(log.headMap(7L));
+    }
+  }
+
+  @Test
+  void aCutIsRejectedIfItsRecordsAreDeletedOrItsLeaderIsReplacedAndTheNextOneSucceeds()
+      throws Exception {
+    try (ChunkWriter writer = new ChunkFiles(dir).write(chunks, 0)) {
+      PartitionCopy copy = afterOnePass(writer, DAY_MS);
+      append(5, 7);
+      CutRange cut = cut();
+      electUncleanly(7);
+      assertThat(copy.finish(source, cut, progress)).contains("changed its leader");
+
+      cut = cut();
+      beforeReading.put(3L, () -> startOffset = 4);
+      assertThat(copy.finish(source, cut, progress)).contains("lost records");
+
+      assertThat(copy.finish(source, cut(), progress)).isNull();
+      assertThat(contentsOf(writer.finish())).isEqualTo(log.tailMap(4L));
+    }
+  }
+
+  @Test
+  void aFinishReportsCompactionAndStartsOverIfATombstoneMayHaveComeAndGone() throws Exception {
+    try (ChunkWriter writer = new ChunkFiles(dir).write(chunks, 0)) {
+      PartitionCopy copy = afterOnePass(writer, 0);
+      append(5, 8);
+      CutRange cut = cut();
+      append(8, 9);
+      log.keySet().removeAll(List.of(1L, 5L, 7L));
+
+      assertThat(copy.finish(source, cut, progress)).isNull();
+
+      assertThat(copy.hasGap()).isTrue();
+      assertThat(copy.endOffset()).isEqualTo(8);
+      assertThat(contentsOf(writer.finish())).isEqualTo(log.headMap(8L));
+    }
   }
 }
