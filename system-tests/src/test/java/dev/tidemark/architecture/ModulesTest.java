@@ -74,11 +74,12 @@ class ModulesTest {
       transaction: common cluster
       user:        common
       dev:         common node
+      s3:          common
       backup.store:    common
       backup.transfer: common
       backup.save: common backup.store backup.transfer
       backup.load: common cluster backup.store backup.transfer
-      backup:      common node backup.store backup.transfer backup.save backup.load
+      backup:      common s3 node backup.store backup.transfer backup.save backup.load
       quorum:      common cluster node
       failover:    common losttail
       health:      common cluster losttail
@@ -132,7 +133,12 @@ class ModulesTest {
         .that(
             not(
                 resideInAnyPackage(
-                    "..cli", "..cli.node", "..cli.dev", "..cli.quorum", "..cli.backup..")))
+                    "..cli",
+                    "..cli.node",
+                    "..cli.dev",
+                    "..cli.quorum",
+                    "..cli.backup..",
+                    "..cli.s3")))
         .should()
         .dependOnClassesThat(resideInAnyPackage("..server.node", "..server.net", "..server.fs"))
         .check(cli);

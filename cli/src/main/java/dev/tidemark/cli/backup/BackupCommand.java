@@ -79,6 +79,7 @@ public final class BackupCommand implements Callable<Integer> {
     } else if (options == null) {
       backUpOnline(to);
     } else {
+      StoreOptions.requireDirectory(to);
       TransferOptions.requireOnlyOffline(requireNonNull(spec));
       OfflineBackup.run(options, Path.of(to).toAbsolutePath().normalize());
     }

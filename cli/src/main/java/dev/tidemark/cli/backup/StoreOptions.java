@@ -1,37 +1,89 @@
 package dev.tidemark.cli.backup;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.tidemark.cli.backup.store.BackupDirectory;
+import dev.tidemark.cli.backup.store.Bucket;
 import dev.tidemark.cli.backup.store.DamagedFileException;
 import dev.tidemark.cli.backup.transfer.ClusterException;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.FailureText;
+import dev.tidemark.cli.s3.S3Location;
+import dev.tidemark.cli.s3.S3ObjectStore;
+import dev.tidemark.cli.s3.S3Options;
 import dev.tidemark.server.fs.FileOperationException;
 import java.io.IOException;
 import java.nio.file.Path;
-import picocli.CommandLine.Command;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 
 /** The options that say how the target of online backups is reached. */
-@Command
 final class StoreOptions {
+  @Spec(Spec.Target.MIXEE)
+  @Nullable CommandSpec command;
+
+  @Mixin S3Options s3 = new S3Options();
+
   /** Whether the target has online backups, rather than the backup of a stopped node. */
   boolean isOnline(String target) {
-    return BackupDirectory.isAt(Path.of(target));
+    return S3Location.isUrl(target) || BackupDirectory.isAt(Path.of(target));
+  }
+
+  /** Rejects a bucket as the target of a stopped node's backup. */
+  static void requireDirectory(String target) throws CommandException {
+    if (S3Location.isUrl(target)) {
+      throw CommandException.usage(
+          "the backup of a stopped node (--config) goes only to a directory; name one, and upload it afterwards");
+    }
   }
 
   BackupDirectory forReading(String target) throws IOException, CommandException {
-    return BackupDirectory.forReading(Path.of(target));
+    return S3Location.isUrl(target)
+        ? BackupDirectory.forReading(bucket(target))
+        : BackupDirectory.forReading(directory(target));
   }
 
   BackupDirectory forWriting(String target, HistoryOptions history)
       throws IOException, CommandException {
-    return BackupDirectory.forWriting(
-        Path.of(target).toAbsolutePath().normalize(), history.keep, history.keepDeleted);
+    return S3Location.isUrl(target)
+        ? BackupDirectory.forWriting(bucket(target), history.given())
+        : BackupDirectory.forWriting(
+            directory(target).toAbsolutePath().normalize(), history.given());
+  }
+
+  /** A directory would silently go without what was asked for, such as encryption. */
+  private Path directory(String target) throws CommandException {
+    for (var option : requireNonNull(command).commandLine().getParseResult().matchedOptions()) {
+      if (option.longestName().startsWith("--s3-")) {
+        throw CommandException.usage(
+            "%s is for a bucket, but %s is a directory; name s3://BUCKET/PREFIX, or leave it out"
+                .formatted(option.longestName(), target));
+      }
+    }
+    return Path.of(target);
+  }
+
+  private Bucket bucket(String target) throws CommandException {
+    S3Location location = S3Location.parse(target);
+    Map<String, String> env = S3Options.environment();
+    Duration timeout = requireNonNull(command).findOption("--timeout").getValue();
+    return new Bucket(
+        S3ObjectStore.open(location, s3.config(env, timeout), env),
+        location.toString(),
+        Path.of(env.getOrDefault("TMPDIR", System.getProperty("java.io.tmpdir"))),
+        Bucket.LOCK_EXPIRY);
   }
 
   /** Adds the remedy to a failure of the cluster or of the backup's files. */
   static CommandException failure(Exception e, String target, String remedy) {
     String problem =
-        e instanceof IOException file && !(e instanceof DamagedFileException)
+        e instanceof IOException file
+                && !(e instanceof DamagedFileException)
+                && !S3Location.isUrl(target)
             ? FailureText.clause(FileOperationException.of("use", Path.of(target), file))
             : FailureText.clause(e);
     return CommandException.failed(

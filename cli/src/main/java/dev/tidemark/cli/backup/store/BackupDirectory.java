@@ -2,228 +2,239 @@ package dev.tidemark.cli.backup.store;
 
 import static java.util.Objects.requireNonNull;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.tidemark.cli.common.CommandException;
-import dev.tidemark.server.fs.FileDirectory;
-import dev.tidemark.server.fs.WindowsFiles;
+import dev.tidemark.cli.common.FailureText;
+import dev.tidemark.env.ObjectStore.Entry;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.HashSet;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.apache.kafka.common.Uuid;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An open directory of online backups. One byte of its lock file keeps a second backup out. Readers
- * share another, which only stops the deletion of files, so a restore can run beside a backup.
+ * The online backups in a directory or a bucket, opened by one command. A second backup is kept
+ * out. A reader only stops the deletion of files, so a restore can run beside a backup.
  */
 public final class BackupDirectory implements AutoCloseable {
-  private static final String GENERATIONS = "generations";
-  private static final String DATA = "data";
-  private static final String LOCK_FILE = "lock";
-  private static final Pattern GENERATION_FILE = Pattern.compile("([1-9]\\d{0,8})[.]json[.]gz");
-  private static final int WRITER_BYTE = 0;
-  private static final int READERS_BYTE = 1;
+  private final Storage storage;
+  private final NavigableMap<Integer, Entry> files = new TreeMap<>();
+  private HistoryPolicy policy = HistoryPolicy.UNKNOWN;
+  private @Nullable Generation committed;
 
-  private final Path root;
-  private final @Nullable FileChannel lock;
+  /** The generation that was read last, since the newest is needed several times. */
+  private volatile @Nullable Loaded loaded;
 
-  private int keep;
-  private Duration keepDeleted = Duration.ZERO;
+  private record Header(int version, @Nullable HistoryPolicy policy) {}
 
-  private record Format(int version) {}
+  private record Written(@JsonUnwrapped Generation generation, HistoryPolicy policy) {}
 
-  private BackupDirectory(Path root, @Nullable FileChannel lock) {
-    this.root = root;
-    this.lock = lock;
+  private record Loaded(int number, Header header, Generation generation) {}
+
+  private interface Opening {
+    void run(BackupDirectory directory) throws IOException, CommandException;
+  }
+
+  private BackupDirectory(Storage storage) {
+    this.storage = storage;
   }
 
   public static boolean isAt(Path root) {
-    return Files.isDirectory(root.resolve(GENERATIONS));
+    return DirectoryStorage.isAt(root);
   }
 
   /** Creates the directory if it is missing or empty. */
+  public static BackupDirectory forWriting(Path root, HistoryPolicy given)
+      throws IOException, CommandException {
+    return open(DirectoryStorage.forWriting(root), directory -> directory.choosePolicy(given));
+  }
+
   public static BackupDirectory forWriting(Path root, int keep, Duration keepDeleted)
       throws IOException, CommandException {
-    PrivateFiles.createDirectories(root);
-    if (!Set.of("lost+found").containsAll(new FileDirectory(root).list()) && !isAt(root)) {
-      throw CommandException.failed(
-          root + " is neither empty nor an online backup; choose another --to");
-    }
-    PrivateFiles.createDirectories(root.resolve(GENERATIONS));
-    PrivateFiles.createDirectories(root.resolve(DATA));
-    var directory =
-        new BackupDirectory(
-            root, PrivateFiles.open(root.resolve(LOCK_FILE), StandardOpenOption.READ));
-    if (directory.tryLock(WRITER_BYTE) == null) {
-      directory.close();
-      throw CommandException.failed(
-          "another backup is writing to " + root + "; wait until it has finished");
-    }
-    directory.keep = keep;
-    directory.keepDeleted = keepDeleted;
-    return directory;
+    return forWriting(root, new HistoryPolicy(keep, null, null, keepDeleted.toMillis()));
+  }
+
+  public static BackupDirectory forWriting(Bucket bucket, HistoryPolicy given)
+      throws IOException, CommandException {
+    BucketStorage storage = new BucketStorage(bucket);
+    return open(
+        storage,
+        directory -> {
+          storage.openForWriting();
+          directory.choosePolicy(given);
+        });
   }
 
   /** Also works on a read-only copy. */
   public static BackupDirectory forReading(Path root) throws IOException, CommandException {
-    if (!isAt(root) || new BackupDirectory(root, null).numbers().isEmpty()) {
-      throw CommandException.failed(
-          root
-              + " has no finished online backup that this user can read; name a directory that 'tidemark backup --to' has completed");
-    }
-    Path file = root.resolve(LOCK_FILE);
-    FileChannel lock = Files.exists(file) ? FileChannel.open(file) : null;
-    if (lock != null) {
-      FileLock unused = lock.lock(READERS_BYTE, 1, true);
-    }
-    return new BackupDirectory(root, lock);
+    return open(DirectoryStorage.forReading(root), BackupDirectory::requireGeneration);
   }
 
-  private @Nullable FileLock tryLock(int position) throws IOException {
+  /** Also works with credentials that can only read, but then does not stop deletions. */
+  public static BackupDirectory forReading(Bucket bucket) throws IOException, CommandException {
+    BucketStorage storage = new BucketStorage(bucket);
+    return open(
+        storage,
+        directory -> {
+          storage.openForReading();
+          directory.requireGeneration();
+        });
+  }
+
+  private static BackupDirectory open(Storage storage, Opening opening)
+      throws IOException, CommandException {
+    BackupDirectory directory = new BackupDirectory(storage);
     try {
-      return requireNonNull(lock).tryLock(position, 1, false);
-    } catch (OverlappingFileLockException e) {
-      return null; // this process holds it
+      opening.run(directory);
+      return directory;
+    } catch (IOException | CommandException | RuntimeException e) {
+      storage.close();
+      throw e;
     }
+  }
+
+  private void list() throws IOException {
+    files.clear();
+    storage.generations().forEach(file -> files.put(Layout.numberOf(file.key()), file));
+  }
+
+  private void requireGeneration() throws IOException, CommandException {
+    list();
+    if (files.isEmpty()) {
+      throw Layout.noBackup(location());
+    }
+  }
+
+  private void choosePolicy(HistoryPolicy given) throws IOException, CommandException {
+    list();
+    policy = given.or(files.isEmpty() ? HistoryPolicy.DEFAULT : rememberedPolicy());
+  }
+
+  private HistoryPolicy rememberedPolicy() throws IOException, CommandException {
+    for (int number : numbers()) {
+      try {
+        Loaded newest = load(number);
+        return newest.header.policy != null
+            ? newest.header.policy
+            : HistoryPolicy.evidentIn(newest.generation, files.keySet());
+      } catch (DamagedFileException e) {
+        // The run reports it when it looks for the previous generation.
+      }
+    }
+    return HistoryPolicy.UNKNOWN;
   }
 
   /** The target, as a command would name it. */
   public String location() {
-    return root.toString();
+    return storage.nameOf("");
   }
 
   /** How long the last copy of a deleted topic stays. */
   public Duration keepDeleted() {
-    return keepDeleted;
+    return policy.keepDeleted();
   }
 
   /** Whether reading all reused files in each run would cost too much. */
   public boolean isQuickByDefault() {
-    return false;
-  }
-
-  /** The format of the next generation: the oldest whose readers would not misread it. */
-  public int formatFor(boolean hasCut) {
-    return hasCut ? Generation.VERSION : Generation.FIRST_VERSION;
-  }
-
-  public ChunkFiles partition(String topicId, int index) {
-    return new ChunkFiles(root.resolve(DATA).resolve(Uuid.fromString(topicId) + "-" + index));
-  }
-
-  /** The numbers of the generations, newest first. */
-  public List<Integer> numbers() throws IOException {
-    return new FileDirectory(root.resolve(GENERATIONS))
-        .list().stream()
-            .map(GENERATION_FILE::matcher)
-            .filter(Matcher::matches)
-            .map(name -> Integer.valueOf(name.group(1)))
-            .sorted(Comparator.reverseOrder())
-            .toList();
-  }
-
-  private Path fileOf(int number) {
-    return root.resolve(GENERATIONS).resolve(number + ".json.gz");
-  }
-
-  public Generation read(int number) throws IOException, CommandException {
-    int version = JsonFiles.read(fileOf(number), Format.class).version();
-    if (version < Generation.FIRST_VERSION || version > Generation.VERSION) {
-      throw CommandException.failed(
-          "%s has backup format %d, but this release reads format %d; use the release that wrote it"
-              .formatted(fileOf(number), version, Generation.VERSION));
-    }
-    return JsonFiles.read(fileOf(number), Generation.class);
-  }
-
-  /** Makes a generation visible. Its chunks must be synced. */
-  public void commit(Generation generation) throws IOException {
-    new FileDirectory(root.resolve(DATA)).sync();
-    new FileDirectory(root).sync();
-    JsonFiles.write(fileOf(generation.number()), generation, true);
-    if (!JsonFiles.read(fileOf(generation.number()), Generation.class).equals(generation)) {
-      throw new DamagedFileException(fileOf(generation.number()), "differs from what was written");
-    }
+    return storage instanceof BucketStorage;
   }
 
   /**
-   * Keeps the newest intact generations, and deletes the older ones and all files that nothing
-   * refers to. Does nothing while the directory is being read.
+   * The format of the next generation: the oldest whose readers would not misread it. Release 0.3.0
+   * reads the newest generation before it prunes, and would delete daily and weekly ones.
+   */
+  public int formatFor(boolean hasCut) {
+    return hasCut || policy.hasPeriods() ? Generation.VERSION : Generation.FIRST_VERSION;
+  }
+
+  public ChunkFiles partition(String topicId, int index) {
+    return new ChunkFiles(storage, Layout.partition(topicId, index));
+  }
+
+  /** The numbers of the generations, newest first. Those that other commands add do not appear. */
+  public List<Integer> numbers() throws IOException {
+    return List.copyOf(files.descendingKeySet());
+  }
+
+  public Generation read(int number) throws IOException, CommandException {
+    return load(number).generation;
+  }
+
+  private Loaded load(int number) throws IOException, CommandException {
+    Loaded last = loaded;
+    if (last == null || last.number != number) {
+      String name = storage.nameOf(Layout.generation(number));
+      byte[] file = JsonFiles.bytesOf(storage, Layout.generation(number));
+      Header header = JsonFiles.decode(name, file, Header.class);
+      if (header.version < Generation.FIRST_VERSION || header.version > Generation.VERSION) {
+        throw CommandException.failed(
+            "%s has backup format %d, but this release reads format %d; use the release that wrote it"
+                .formatted(name, header.version, Generation.VERSION));
+      }
+      last = new Loaded(number, header, JsonFiles.decode(name, file, Generation.class));
+      loaded = last;
+    }
+    return last;
+  }
+
+  /** Makes a generation visible, and records the policy with it. Its chunks must be finished. */
+  public void commit(Generation generation) throws IOException {
+    String key = Layout.generation(generation.number());
+    byte[] document = JsonFiles.encode(new Written(generation, policy));
+    loaded = null;
+    storage.commit(generation, document);
+    if (!Arrays.equals(JsonFiles.bytesOf(storage, key), document)) {
+      throw new DamagedFileException(storage.nameOf(key), "differs from what was written");
+    }
+    committed = generation;
+    list();
+  }
+
+  /**
+   * Deletes the generations that have expired, and the files that nothing refers to. Before {@link
+   * #commit} it deletes no generation, and nothing that one may need. It deletes nothing while the
+   * target is being read.
    *
    * @param keepsProgress whether what an unfinished backup has copied stays
    */
   public void prune(boolean keepsProgress) throws IOException, CommandException {
-    try (FileLock readers = tryLock(READERS_BYTE)) {
-      if (readers != null) {
-        Set<String> used = pruneGenerations();
-        for (String name : new FileDirectory(root.resolve(DATA)).list()) {
-          prunePartition(root.resolve(DATA).resolve(name), used, keepsProgress);
-        }
+    if (committed == null) {
+      if (storage.canSweepEarly()) {
+        Pruning.sweepEarly(storage, readIndex(), numbers(), keepsProgress);
       }
-    }
-  }
-
-  /** Returns the names of the files that are still used, which are unique across partitions. */
-  private Set<String> pruneGenerations() throws IOException, CommandException {
-    Set<String> used = new HashSet<>();
-    int kept = 0;
-    for (int number : numbers()) {
-      if (kept == keep) {
-        WindowsFiles.delete(fileOf(number));
-        continue;
-      }
-      try {
-        read(number).topics().stream()
-            .flatMap(topic -> topic.partitions().stream())
-            .flatMap(partition -> partition.chunks().stream())
-            .forEach(chunk -> used.add(chunk.file()));
-        kept++;
-      } catch (DamagedFileException e) {
-        // It cannot be restored, and stays for --verify to report until its turn comes.
-      }
-    }
-    new FileDirectory(root.resolve(GENERATIONS)).sync();
-    return used;
-  }
-
-  private static void prunePartition(Path directory, Set<String> used, boolean keepsProgress)
-      throws IOException {
-    if (!Files.isDirectory(directory)) {
       return;
     }
-    if (keepsProgress) {
-      ChunkWriter.progress(directory).forEach(chunk -> used.add(chunk.file()));
+    try {
+      Pruning.run(storage, readIndex(), policy, numbers(), keepsProgress).forEach(files::remove);
+    } catch (IOException e) {
+      throw CommandException.failed(
+          "generation %d is saved, but deleting what has expired failed: %s; correct this, and the next backup tries again"
+              .formatted(committed.number(), FailureText.clause(e)),
+          e);
     }
-    boolean isEmpty = true;
-    for (String name : new FileDirectory(directory).list()) {
-      boolean isUnused =
-          Chunk.isFileName(name)
-              ? !used.contains(name)
-              : name.startsWith(ChunkWriter.PROGRESS_FILE) && !keepsProgress;
-      if (isUnused) {
-        WindowsFiles.delete(directory.resolve(name));
+  }
+
+  private GenerationIndex readIndex() throws IOException, CommandException {
+    GenerationIndex index = GenerationIndex.read(storage, files.values());
+    for (var file : files.entrySet()) {
+      int number = file.getKey();
+      try {
+        if (!index.has(number)) {
+          boolean isOwn = committed != null && committed.number() == number;
+          index.add(file.getValue(), isOwn ? requireNonNull(committed) : read(number));
+        }
+      } catch (DamagedFileException e) {
+        // It cannot be restored, so it needs no files.
       }
-      isEmpty &= isUnused;
     }
-    if (isEmpty) {
-      WindowsFiles.delete(directory);
-    }
+    return index;
   }
 
   @Override
   public void close() throws IOException {
-    if (lock != null) {
-      lock.close();
-    }
+    storage.close();
   }
 }

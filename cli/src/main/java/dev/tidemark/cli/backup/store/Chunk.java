@@ -3,6 +3,7 @@ package dev.tidemark.cli.backup.store;
 import dev.tidemark.protocol.batch.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
@@ -24,6 +25,9 @@ public record Chunk(
     int lastHeader,
     long oldestMs,
     boolean transactional) {
+  /** A file of this size gets no more batches. */
+  static final long FULL_BYTES = 64 << 20;
+
   private static final Pattern FILE = Pattern.compile("\\d+-[0-9a-f-]+[.]log");
 
   public Chunk {
@@ -36,8 +40,18 @@ public record Chunk(
     return FILE.matcher(name).matches();
   }
 
-  static Chunk empty(String file, long startOffset) {
+  /** The start of a file with a new name. */
+  static Chunk empty(long startOffset) {
+    return empty(startOffset + "-" + UUID.randomUUID() + ".log", startOffset);
+  }
+
+  private static Chunk empty(String file, long startOffset) {
     return new Chunk(file, startOffset, startOffset, 0, 0, 0, Long.MAX_VALUE, false);
+  }
+
+  /** The start of this chunk's file. */
+  Chunk start() {
+    return empty(file, startOffset);
   }
 
   public static long bytesOf(List<Chunk> chunks) {

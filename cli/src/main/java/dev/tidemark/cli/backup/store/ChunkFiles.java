@@ -1,43 +1,63 @@
 package dev.tidemark.cli.backup.store;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 
 /** The files of one partition's copies. Its methods may be called from any thread. */
 public final class ChunkFiles {
-  private final Path directory;
+  private final Storage storage;
+  private final String partition;
 
   public ChunkFiles(Path directory) {
-    this.directory = directory;
+    this(new DirectoryStorage(directory, null), ".");
+  }
+
+  ChunkFiles(Storage storage, String partition) {
+    this.storage = storage;
+    this.partition = partition;
+  }
+
+  String keyOf(Chunk chunk) {
+    return partition + "/" + chunk.file();
   }
 
   public ChunkReader read(Chunk chunk) throws IOException {
-    return new ChunkReader(directory, chunk);
+    String name = storage.nameOf(keyOf(chunk));
+    InputStream in = storage.read(keyOf(chunk), chunk.bytes());
+    if (in == null) {
+      throw ChunkReader.tooShort(name);
+    }
+    return new ChunkReader(name, in, chunk.start(), chunk);
   }
 
   /** Reads the whole chunk. */
   public void verify(Chunk chunk) throws IOException {
-    ChunkReader.verify(directory, chunk);
+    try (ChunkReader reader = read(chunk)) {
+      reader.verify();
+    }
   }
 
   /** Checks only the file's size. */
   public void requirePresent(Chunk chunk) throws IOException {
-    ChunkReader.requirePresent(directory, chunk);
+    if (storage.sizeOf(keyOf(chunk)) < chunk.bytes()) {
+      throw ChunkReader.tooShort(storage.nameOf(keyOf(chunk)));
+    }
   }
 
   /** The chunks that an unfinished backup has reached; empty if there are none. */
   public List<Chunk> progress() throws IOException {
-    return ChunkWriter.progress(directory);
+    return storage.progress(partition);
   }
 
   /** Continues after the {@code earlier} chunks. */
   public ChunkWriter write(List<Chunk> earlier, long logStartOffset) {
-    return new ChunkWriter(directory, earlier, logStartOffset);
+    return storage.writer(partition, earlier, logStartOffset);
   }
 
   @Override
   public String toString() {
-    return directory.toString();
+    return storage.nameOf(partition);
   }
 }

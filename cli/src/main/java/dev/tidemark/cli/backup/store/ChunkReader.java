@@ -2,14 +2,9 @@ package dev.tidemark.cli.backup.store;
 
 import dev.tidemark.protocol.batch.BatchHeader;
 import java.io.BufferedInputStream;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -20,46 +15,29 @@ public final class ChunkReader implements AutoCloseable {
 
   private static final int BUFFER_BYTES = 64 << 10;
 
-  private final Path file;
+  private final String file;
   private final Chunk expected;
   private final Chunk.Builder seen;
-  private final DataInputStream in;
+  private final InputStream in;
   private final BatchHeader header = new BatchHeader();
   private byte[] buffer = new byte[BatchHeader.SIZE];
 
-  public ChunkReader(Path directory, Chunk chunk) throws IOException {
-    this(directory, Chunk.empty(chunk.file(), chunk.startOffset()), chunk);
-  }
-
-  /** Reads only what follows {@code prefix}. */
-  ChunkReader(Path directory, Chunk prefix, Chunk chunk) throws IOException {
-    requirePresent(directory, chunk);
-    file = directory.resolve(chunk.file());
+  /** Reads what follows {@code prefix}, at whose end {@code rest} begins. */
+  ChunkReader(String file, InputStream rest, Chunk prefix, Chunk chunk) {
+    this.file = file;
     expected = chunk;
     seen = new Chunk.Builder(prefix);
-    InputStream rest = Channels.newInputStream(FileChannel.open(file).position(prefix.bytes()));
-    in = new DataInputStream(new BufferedInputStream(rest, BUFFER_BYTES));
+    in = new BufferedInputStream(rest, BUFFER_BYTES);
   }
 
-  /** Checks only the file's size. */
-  public static void requirePresent(Path directory, Chunk chunk) throws IOException {
-    Path file = directory.resolve(chunk.file());
-    if (Files.notExists(file) || Files.size(file) < chunk.bytes()) {
-      throw new DamagedFileException(file, "is missing or too short");
-    }
+  static DamagedFileException tooShort(String file) {
+    return new DamagedFileException(file, "is missing or too short");
   }
 
-  /** Reads the whole chunk. */
-  public static void verify(Path directory, Chunk chunk) throws IOException {
-    verify(directory, Chunk.empty(chunk.file(), chunk.startOffset()), chunk);
-  }
-
-  /** Reads the part of the chunk that follows a prefix of the same file. */
-  static void verify(Path directory, Chunk prefix, Chunk chunk) throws IOException {
-    try (ChunkReader reader = new ChunkReader(directory, prefix, chunk)) {
-      while (reader.next() != null) {
-        // Reading a batch checks it.
-      }
+  /** Reads to the end. */
+  void verify() throws IOException {
+    while (next() != null) {
+      // Reading a batch checks it.
     }
   }
 
@@ -70,17 +48,23 @@ public final class ChunkReader implements AutoCloseable {
       require(seen.build().equals(expected));
       return null;
     }
-    in.readFully(buffer, 0, BatchHeader.SIZE);
+    fill(0, BatchHeader.SIZE);
     long size = header.wrap(ByteBuffer.wrap(buffer), 0).sizeInBytes();
     require(size >= BatchHeader.SIZE && size <= Math.min(remaining, MAX_BATCH_BYTES));
     if (size > buffer.length) {
       buffer = Arrays.copyOf(buffer, (int) size);
     }
-    in.readFully(buffer, BatchHeader.SIZE, (int) size - BatchHeader.SIZE);
+    fill(BatchHeader.SIZE, (int) size - BatchHeader.SIZE);
     ByteBuffer batch = ByteBuffer.wrap(buffer, 0, (int) size);
     require(header.wrap(batch, 0).crcMatches());
     seen.add(batch);
     return batch;
+  }
+
+  private void fill(int position, int bytes) throws IOException {
+    if (in.readNBytes(buffer, position, bytes) < bytes) {
+      throw tooShort(file);
+    }
   }
 
   private void require(boolean isIntact) throws DamagedFileException {

@@ -1,13 +1,12 @@
 package dev.tidemark.cli.backup.store;
 
 import java.io.IOException;
-import java.nio.file.Path;
 
 /** A file of a backup is missing, or is not as it was written. */
 public final class DamagedFileException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  DamagedFileException(Path file, String problem) {
+  DamagedFileException(String file, String problem) {
     super(file + " " + problem);
   }
 }

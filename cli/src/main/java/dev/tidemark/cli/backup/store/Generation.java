@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,6 +76,14 @@ public record Generation(
               + (noCutReason == null ? "release 0.3.0 wrote it" : noCutReason));
     }
     return flaws;
+  }
+
+  /** The names of its files of batches, which are unique across partitions. */
+  Stream<String> files() {
+    return topics.stream()
+        .flatMap(topic -> topic.partitions().stream())
+        .flatMap(partition -> partition.chunks().stream())
+        .map(Chunk::file);
   }
 
   public String describe() {

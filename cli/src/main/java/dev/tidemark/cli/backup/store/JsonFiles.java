@@ -1,25 +1,16 @@
 package dev.tidemark.cli.backup.store;
 
-import static java.util.Objects.requireNonNull;
-
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.tidemark.cli.common.FailureText;
-import dev.tidemark.server.fs.FileDirectory;
-import dev.tidemark.server.fs.WindowsFiles;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipException;
@@ -29,36 +20,38 @@ final class JsonFiles {
   private static final ObjectMapper MAPPER =
       new ObjectMapper()
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-          .disable(JsonParser.Feature.AUTO_CLOSE_SOURCE)
-          .disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
+          .disable(JsonParser.Feature.AUTO_CLOSE_SOURCE);
 
   private JsonFiles() {}
 
-  static <T> T read(Path file, Class<T> type) throws IOException {
-    try (InputStream raw = Files.newInputStream(file);
-        InputStream in = new GZIPInputStream(raw)) {
-      T document = MAPPER.readValue(in, type);
-      in.transferTo(OutputStream.nullOutputStream()); // the CRC is at the end
-      return document;
-    } catch (NoSuchFileException | ZipException | EOFException | JsonProcessingException e) {
-      throw new DamagedFileException(file, "is damaged (" + FailureText.clause(e) + ")");
+  static <T> T read(Storage storage, String key, Class<T> type) throws IOException {
+    return decode(storage.nameOf(key), bytesOf(storage, key), type);
+  }
+
+  static byte[] bytesOf(Storage storage, String key) throws IOException {
+    try (InputStream in = storage.read(key, Long.MAX_VALUE)) {
+      if (in == null) {
+        throw new DamagedFileException(storage.nameOf(key), "is missing");
+      }
+      return in.readAllBytes();
     }
   }
 
-  /** Replaces the file atomically. */
-  static void write(Path file, Object document, boolean sync) throws IOException {
-    Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
-    try (FileChannel channel = PrivateFiles.open(temporary, StandardOpenOption.TRUNCATE_EXISTING);
-        GZIPOutputStream out = new GZIPOutputStream(Channels.newOutputStream(channel))) {
+  static <T> T decode(String name, byte[] file, Class<T> type) throws IOException {
+    try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(file))) {
+      T document = MAPPER.readValue(in, type);
+      in.transferTo(OutputStream.nullOutputStream()); // the CRC is at the end
+      return document;
+    } catch (ZipException | EOFException | JsonProcessingException e) {
+      throw new DamagedFileException(name, "is damaged (" + FailureText.clause(e) + ")");
+    }
+  }
+
+  static byte[] encode(Object document) throws IOException {
+    ByteArrayOutputStream file = new ByteArrayOutputStream();
+    try (OutputStream out = new GZIPOutputStream(file)) {
       MAPPER.writeValue(out, document);
-      out.finish();
-      if (sync) {
-        channel.force(true);
-      }
     }
-    WindowsFiles.replace(temporary, file);
-    if (sync) {
-      new FileDirectory(requireNonNull(file.getParent())).sync();
-    }
+    return file.toByteArray();
   }
 }

@@ -1,0 +1,120 @@
+package dev.tidemark.cli.s3;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.cli.common.FailureText;
+import dev.tidemark.server.fs.FileOperationException;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.auth.credentials.ContainerCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.InstanceProfileCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.services.sts.StsClient;
+import software.amazon.awssdk.services.sts.auth.StsWebIdentityTokenFileCredentialsProvider;
+
+/**
+ * Builds the one provider that was asked for. The SDK's default chain would go on to the machine's
+ * role when a key is missing, and write with an identity that nobody has chosen.
+ */
+final class S3Credentials {
+  private static final String KEY_ID = "AWS_ACCESS_KEY_ID";
+  private static final String SECRET = "AWS_SECRET_ACCESS_KEY";
+  private static final String TOKEN = "AWS_SESSION_TOKEN";
+  private static final Pattern HEADER_VALUE = Pattern.compile("\\p{Graph}*");
+
+  private S3Credentials() {}
+
+  static AwsCredentialsProvider of(S3Config config, Map<String, String> env)
+      throws CommandException {
+    return switch (config.credentials()) {
+      case ENV ->
+          keys(env, "the environment", "set both, or use --s3-key-file or --s3-credentials");
+      case FILE -> fromFile(requireNonNull(config.keyFile()), env);
+      case WEB_IDENTITY -> webIdentity(config, env);
+      case CONTAINER -> ContainerCredentialsProvider.builder().build();
+      case INSTANCE ->
+          InstanceProfileCredentialsProvider.builder().profileFile(SdkClients.noProfiles()).build();
+    };
+  }
+
+  private static AwsCredentialsProvider keys(
+      Map<String, String> values, String source, String remedy) throws CommandException {
+    String id = values.getOrDefault(KEY_ID, "").strip();
+    String secret = values.getOrDefault(SECRET, "").strip();
+    String token = values.getOrDefault(TOKEN, "").strip();
+    if (id.isEmpty() || secret.isEmpty()) {
+      throw CommandException.failed(
+          "%s lacks %s or %s; %s".formatted(source, KEY_ID, SECRET, remedy));
+    }
+    // The JDK would print a header that it cannot send.
+    if (!HEADER_VALUE.matcher(id + token).matches()) {
+      throw CommandException.failed(
+          "%s has a space or a special character in %s or %s; correct it"
+              .formatted(source, KEY_ID, TOKEN));
+    }
+    return StaticCredentialsProvider.create(
+        token.isEmpty()
+            ? AwsBasicCredentials.create(id, secret)
+            : AwsSessionCredentials.create(id, secret, token));
+  }
+
+  /** Takes only keys from the file, although a profile could also name a program or a role. */
+  private static AwsCredentialsProvider fromFile(Path file, Map<String, String> env)
+      throws CommandException {
+    String text;
+    try {
+      text = new String(Files.readAllBytes(file), UTF_8);
+    } catch (IOException e) {
+      throw CommandException.failed(
+          FailureText.clause(FileOperationException.of("read", file, e))
+              + "; correct --s3-key-file");
+    }
+    String profile = "[" + env.getOrDefault("AWS_PROFILE", "default") + "]";
+    Map<String, String> values = new HashMap<>();
+    boolean isChosen = true;
+    for (String line : text.lines().map(String::strip).toList()) {
+      String[] pair = line.split("\\s*=\\s*", 2);
+      if (line.startsWith("[")) {
+        isChosen = line.startsWith(profile);
+      } else if (isChosen && pair.length == 2) {
+        values.put(pair[0].toUpperCase(Locale.ROOT), pair[1].replaceAll("^([\"'])(.*)\\1$", "$2"));
+      }
+    }
+    return keys(
+        values, file.toString(), "give each a line NAME=VALUE, at the top or in " + profile);
+  }
+
+  private static AwsCredentialsProvider webIdentity(S3Config config, Map<String, String> env)
+      throws CommandException {
+    String role = env.get("AWS_ROLE_ARN");
+    String tokenFile = env.get("AWS_WEB_IDENTITY_TOKEN_FILE");
+    if (role == null || tokenFile == null) {
+      throw CommandException.failed(
+          "--s3-credentials web-identity needs AWS_ROLE_ARN and AWS_WEB_IDENTITY_TOKEN_FILE; set both");
+    }
+    String endpoint = env.getOrDefault("AWS_ENDPOINT_URL_STS", env.get("AWS_ENDPOINT_URL"));
+    URI uri = endpoint == null ? null : S3Endpoint.parse(endpoint, "AWS_ENDPOINT_URL_STS");
+    StsClient sts =
+        SdkClients.configure(StsClient.builder(), config, uri)
+            .credentialsProvider(AnonymousCredentialsProvider.create())
+            .build();
+    return StsWebIdentityTokenFileCredentialsProvider.builder()
+        .stsClient(sts)
+        .roleArn(role)
+        .roleSessionName(env.getOrDefault("AWS_ROLE_SESSION_NAME", "tidemark"))
+        .webIdentityTokenFile(Path.of(tokenFile))
+        .build();
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * Buckets of S3-compatible stores. Only this package uses the AWS SDK, which is loaded when a
+ * bucket is opened.
+ */
+@NullMarked
+package dev.tidemark.cli.s3;
+
+import org.jspecify.annotations.NullMarked;
