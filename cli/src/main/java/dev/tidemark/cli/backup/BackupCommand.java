@@ -48,7 +48,7 @@ public final class BackupCommand implements Callable<Integer> {
       names = "--to",
       paramLabel = "DIR",
       description =
-          "The directory of this cluster's backups, to which a generation is added. With --config, a new or empty directory.")
+          "The directory or s3://BUCKET/PREFIX of this cluster's backups, to which a generation is added. With --config, a new or empty directory.")
   @Nullable String to;
 
   @Option(
@@ -65,8 +65,10 @@ public final class BackupCommand implements Callable<Integer> {
 
   @Option(
       names = "--quick",
-      description = "Checks only the sizes of the files that earlier backups have written.")
-  boolean isQuick;
+      negatable = true,
+      description =
+          "Checks only the sizes of the files that earlier backups have written. The default for a bucket.")
+  @Nullable Boolean isQuick;
 
   @Override
   public Integer call() throws CommandException, InterruptedException {
@@ -98,7 +100,7 @@ public final class BackupCommand implements Callable<Integer> {
         GenerationReports.list(directory);
       }
     } catch (IOException e) {
-      throw StoreOptions.failure(e, root, "check its disk and permissions");
+      throw StoreOptions.failure(e, root, "check the target, and the access to it");
     }
   }
 
@@ -127,7 +129,7 @@ public final class BackupCommand implements Callable<Integer> {
       if (waitMs == 0) {
         var chosen =
             new OnlineBackup.Options(
-                transfer.bytesPerSecond, isQuick || directory.isQuickByDefault());
+                transfer.bytesPerSecond, isQuick != null ? isQuick : directory.isQuickByDefault());
         Generation generation = new OnlineBackup(cluster, directory, chosen).run();
         new BackupRecorder(cluster, connection)
             .record(

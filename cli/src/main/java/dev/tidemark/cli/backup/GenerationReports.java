@@ -62,7 +62,7 @@ final class GenerationReports {
     if (!isIntact) {
       throw CommandException.failed(
           directory.location()
-              + " is damaged; check its disk, and run a backup without --quick, which copies again what the cluster still has");
+              + " is damaged; check its disk, and run a backup with --no-quick, which copies again what the cluster still has");
     }
   }
 }

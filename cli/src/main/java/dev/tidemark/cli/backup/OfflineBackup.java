@@ -3,6 +3,7 @@ package dev.tidemark.cli.backup;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.cli.backup.BackupManifest.StoredFile;
+import dev.tidemark.cli.backup.store.Layout;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.FailureText;
 import dev.tidemark.cli.node.ConfigOptions;
@@ -72,7 +73,10 @@ final class OfflineBackup {
       for (LogDirTree tree : trees) {
         copied.add(copy(tree, BackupManifest.copyOfLogDir(backup, copied.size()), copier));
       }
-      LogDirTree.of(backup).sync();
+      for (int i = 0; i < copied.size(); i++) {
+        LogDirTree.of(BackupManifest.copyOfLogDir(backup, i)).sync();
+      }
+      new FileDirectory(backup).sync();
       BackupManifest manifest =
           new BackupManifest(
               BackupManifest.VERSION, clusterId, node.config().nodeId(), now, isClean, copied);
@@ -122,9 +126,12 @@ final class OfflineBackup {
     }
     FileDirectory directory = new FileDirectory(backup);
     directory.create();
-    if (!LogDirTree.dataEntries(backup).isEmpty()) {
-      throw CommandException.failed(
-          backup + " is not empty, and a backup overwrites nothing; choose another --to");
+    for (String name : LogDirTree.dataEntries(backup)) {
+      if (!Layout.isHidden(name)) {
+        throw CommandException.failed(
+            "%s is not empty (it contains %s), and a backup overwrites nothing; choose another --to"
+                .formatted(backup, name));
+      }
     }
     if (directory.usableBytes() < bytes) {
       throw CommandException.failed(

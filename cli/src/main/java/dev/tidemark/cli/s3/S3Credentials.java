@@ -45,7 +45,10 @@ final class S3Credentials {
       case WEB_IDENTITY -> webIdentity(config, env);
       case CONTAINER -> ContainerCredentialsProvider.builder().build();
       case INSTANCE ->
-          InstanceProfileCredentialsProvider.builder().profileFile(SdkClients.noProfiles()).build();
+          InstanceProfileCredentialsProvider.builder()
+              .endpoint(env.get("AWS_EC2_METADATA_SERVICE_ENDPOINT"))
+              .profileFile(SdkClients.noProfiles())
+              .build();
     };
   }
 

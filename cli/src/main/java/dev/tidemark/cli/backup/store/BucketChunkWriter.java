@@ -170,7 +170,6 @@ final class BucketChunkWriter implements ChunkWriter {
   @Override
   public List<Chunk> finish() throws IOException {
     store();
-    BucketTasks.await(stored);
     return List.copyOf(chunks);
   }
 

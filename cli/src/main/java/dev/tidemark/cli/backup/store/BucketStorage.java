@@ -132,6 +132,7 @@ final class BucketStorage implements Storage {
         new IOException(
             "another backup has added generation %d to %s while this one was stalled"
                 .formatted(number, bucket.url()));
+    requireNonNull(uploads).awaitAll();
     if (listGenerations() >= number) {
       throw overtaken;
     }

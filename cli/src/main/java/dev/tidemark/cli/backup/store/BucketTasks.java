@@ -36,15 +36,7 @@ final class BucketTasks implements AutoCloseable {
   /** Waits until there is room for a task that holds {@code bytes}. */
   CompletableFuture<?> submit(long bytes, Task task) throws IOException {
     int share = (int) Math.min(MAX_BYTES, Math.max(bytes, MAX_BYTES / THREADS));
-    try {
-      room.acquire(share);
-    } catch (InterruptedException e) {
-      throw interrupted();
-    }
-    if (failure != null) {
-      room.release(share);
-      throw failure;
-    }
+    acquire(share);
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     threads.execute(
         () -> {
@@ -55,12 +47,32 @@ final class BucketTasks implements AutoCloseable {
             failure = e;
             done.completeExceptionally(e);
           } catch (RuntimeException | Error e) {
+            failure = new IOException(e);
             done.completeExceptionally(e);
           } finally {
             room.release(share);
           }
         });
     return done;
+  }
+
+  private void acquire(int share) throws IOException {
+    try {
+      room.acquire(share);
+    } catch (InterruptedException e) {
+      throw interrupted();
+    }
+    IOException earlier = failure;
+    if (earlier != null) {
+      room.release(share);
+      throw earlier;
+    }
+  }
+
+  /** Waits for all tasks, and throws if any has ever failed. */
+  void awaitAll() throws IOException {
+    acquire(MAX_BYTES);
+    room.release(MAX_BYTES);
   }
 
   static void await(Future<?> task) throws IOException {

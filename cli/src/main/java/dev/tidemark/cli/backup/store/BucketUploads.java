@@ -3,7 +3,6 @@ package dev.tidemark.cli.backup.store;
 import dev.tidemark.env.ObjectStore;
 import java.io.Closeable;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -83,6 +82,10 @@ final class BucketUploads implements Closeable {
         });
   }
 
+  void awaitAll() throws IOException {
+    tasks.awaitAll();
+  }
+
   void note(String partition, List<Chunk> stored) {
     progress.note(partition, stored);
   }
@@ -98,20 +101,17 @@ final class BucketUploads implements Closeable {
 
   /** Deletes in parallel, and asks {@code guard} before each request. */
   void delete(List<String> keys, BucketTasks.Task guard) throws IOException {
-    List<CompletableFuture<?>> deletions = new ArrayList<>();
     for (String key : keys) {
-      deletions.add(
+      var unused =
           tasks.submit(
               0,
               () -> {
                 guard.run();
                 store.delete(key);
                 sizes.remove(key);
-              }));
+              });
     }
-    for (var deletion : deletions) {
-      BucketTasks.await(deletion);
-    }
+    tasks.awaitAll();
   }
 
   @Override

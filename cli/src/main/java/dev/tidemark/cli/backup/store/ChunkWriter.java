@@ -28,7 +28,10 @@ public interface ChunkWriter extends AutoCloseable {
    */
   void pause(boolean isUrgent) throws IOException;
 
-  /** Returns all chunks, once what was appended is stored durably and has been checked. */
+  /**
+   * Stores and checks what was appended, and returns all chunks. An upload may go on until {@link
+   * BackupDirectory#commit}, which waits for it and reports its failure.
+   */
   List<Chunk> finish() throws IOException;
 
   /** Leaves chunks out of this copy. Their files stay for earlier generations. */
