@@ -1,7 +1,7 @@
 package dev.tidemark.api;
 
+import dev.tidemark.metadata.TidemarkTopicKeys;
 import dev.tidemark.protocol.ErrorText;
-import dev.tidemark.protocol.TopicLink;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -66,11 +66,11 @@ public final class Topologies {
                           < topic.topicConfigs().size())) {
         return "An internal topic has a negative partition count, or the same config twice.";
       }
-      // Creating a mirror takes more than the permission to create a topic.
+      // Creating such a topic takes more than the permission to create a topic.
       if (createdBy(one)
           .flatMap(topic -> topic.topicConfigs().stream())
-          .anyMatch(config -> TopicLink.isLinkKey(config.key()))) {
-        return "An internal topic cannot be part of a link.";
+          .anyMatch(config -> TidemarkTopicKeys.isGuarded(config.key()))) {
+        return "An internal topic cannot be part of a link or a restore.";
       }
       for (CopartitionGroup group : one.copartitionGroups()) {
         if (!areIndexes(group.sourceTopics(), one.sourceTopics())

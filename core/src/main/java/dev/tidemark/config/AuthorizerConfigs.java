@@ -19,7 +19,7 @@ public final class AuthorizerConfigs {
           text -> checked(text, text.isEmpty() || text.equals(STANDARD_AUTHORIZER)),
           "must be " + STANDARD_AUTHORIZER + " or empty; other authorizers are not supported");
   static final ConfigDefinition<String> SUPER_USERS = ConfigDefinition.ofText("super.users", "");
-  static final ConfigDefinition<Boolean> ALLOW_EVERYONE =
+  public static final ConfigDefinition<Boolean> ALLOW_EVERYONE =
       ConfigDefinition.ofBoolean("allow.everyone.if.no.acl.found", false);
   static final ConfigDefinition<List<String>> EARLY_START_LISTENERS =
       ConfigDefinition.ofList("early.start.listeners", null);

@@ -26,7 +26,7 @@ public final class MetadataBootstrap {
   public static final short TIDEMARK_LEVEL = ClusterFeatures.UPGRADED_FORMAT_LEVEL;
 
   /** The default min ISR of a new cluster; capped by each partition's replication factor. */
-  static final String MIN_INSYNC_REPLICAS = "2";
+  public static final String MIN_INSYNC_REPLICAS = "2";
 
   /** Kafka's features that a new cluster enables, apart from metadata.version. */
   static final List<Feature> FEATURES =

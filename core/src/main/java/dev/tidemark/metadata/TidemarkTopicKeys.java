@@ -67,6 +67,14 @@ public final class TidemarkTopicKeys {
     return key.startsWith(PREFIX);
   }
 
+  /**
+   * Whether the key directs a link or a restore. Changing it needs Alter on the cluster: a link
+   * reads with its own credentials, and a topic that is being restored is left out of backups.
+   */
+  public static boolean isGuarded(String key) {
+    return TopicLink.isLinkKey(key) || key.equals(RestoreField.CONFIG);
+  }
+
   /** Validates Tidemark's keys among a topic's configs. Throws {@link RejectedException}. */
   static void check(MetadataImage image, Map<String, String> configs) {
     for (String key : configs.keySet()) {

@@ -109,6 +109,27 @@ record FourthReleaseState(String bootstrap, Path backup) {
     assertThat(read("continued", 2)).containsExactly("committed", "new");
   }
 
+  /**
+   * After {@code feature upgrade}, the directory takes a generation of one instant, which shares
+   * its files with those of release 0.3.0. Both kinds are restored.
+   */
+  void assertContinuesWithACut() {
+    execute("backup", "--to", backup.toString(), "-b", bootstrap);
+    CommandUnderTest verified = execute("backup", "--verify", backup.toString());
+    assertThat(verified.out().lines()).filteredOn(line -> line.startsWith("Intact")).hasSize(4);
+    assertThat(verified.err())
+        .contains("generation 2 is not one instant, because release 0.3.0 wrote it")
+        .doesNotContain("generation 4 ");
+
+    restore("--topic=ledger", "--as=fourth");
+    restore("--topic=ledger", "--as=second", "--generation=2");
+    for (String topic : List.of("fourth", "second")) {
+      CommandUnderTest.against(bootstrap, "end\n", "produce " + topic).requireSuccess();
+    }
+    assertThat(read("fourth", 3)).containsExactly("committed", "new", "end");
+    assertThat(read("second", 2)).containsExactly("committed", "end");
+  }
+
   void restore(String... options) {
     List<String> words = new ArrayList<>(List.of("restore", "--from", backup.toString()));
     words.addAll(List.of(options));

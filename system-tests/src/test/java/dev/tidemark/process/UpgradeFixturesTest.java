@@ -101,6 +101,10 @@ class UpgradeFixturesTest {
       }
     }
     assertOnlyFeatureUpgradeRaisesTheFormat(bootstrap, logDirs);
+    if (fixture.hasFourthReleaseState()) {
+      new FourthReleaseState(bootstrap, root.resolve(UpgradeFixture.BACKUP))
+          .assertContinuesWithACut();
+    }
     for (Path logDir : logDirs) {
       // Files.walk would fail on a temporary file that the running broker renames.
       try (Stream<Path> entries = Files.list(logDir)) {

@@ -2,11 +2,14 @@ package dev.tidemark.cli.backup;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.tidemark.cli.backup.load.GroupRestore;
+import dev.tidemark.cli.backup.load.Generations;
+import dev.tidemark.cli.backup.load.OffsetsRestore;
 import dev.tidemark.cli.backup.load.OnlineRestore;
+import dev.tidemark.cli.backup.load.RestoreOptions;
 import dev.tidemark.cli.backup.load.Selection;
 import dev.tidemark.cli.backup.store.BackupDirectory;
 import dev.tidemark.cli.backup.store.DamagedFileException;
+import dev.tidemark.cli.backup.store.Generation;
 import dev.tidemark.cli.backup.transfer.ClusterAccess;
 import dev.tidemark.cli.backup.transfer.ClusterException;
 import dev.tidemark.cli.common.BootstrapOptions;
@@ -16,6 +19,7 @@ import dev.tidemark.cli.node.ConfigOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -65,6 +69,14 @@ public final class RestoreCommand implements Callable<Integer> {
   @Nullable Integer generation;
 
   @Option(
+      names = "--at",
+      paramLabel = "TIME",
+      converter = RestoreTimeConverter.class,
+      description =
+          "The newest generation up to this time, such as 2026-01-31T09:00:00Z, '2h ago', or the local '2026-01-31 09:00'.")
+  @Nullable Instant at;
+
+  @Option(
       names = "--group",
       paramLabel = "NAME",
       description = "Only sets this group's offsets, in topics that are restored; may be repeated.")
@@ -80,6 +92,25 @@ public final class RestoreCommand implements Callable<Integer> {
       names = "--keep-retention",
       description = "Does not raise retention.ms, so that expired records are deleted at once.")
   boolean keepsRetention;
+
+  @Option(names = "--dry-run", description = "Checks and prints the changes, but makes none.")
+  boolean isDryRun;
+
+  @Option(
+      names = "--allow-incomplete",
+      description = "Restores a cluster from a generation that could not read some topics.")
+  boolean allowsIncomplete;
+
+  @Option(
+      names = "--allow-used-cluster",
+      description =
+          "Restores a cluster into one that has no records, but has ACLs, configs, quotas or clients.")
+  boolean allowsUsedCluster;
+
+  @Option(
+      names = "--allow-new-readers",
+      description = "Restores with --as although more users may read the copy than the original.")
+  boolean allowsNewReaders;
 
   @Override
   public Integer call() throws CommandException, InterruptedException {
@@ -109,6 +140,9 @@ public final class RestoreCommand implements Callable<Integer> {
       throw CommandException.usage(
           "--as needs a name of letters, digits, '.', '_' and '-' that no internal topic has");
     }
+    if (at != null && generation != null) {
+      throw CommandException.usage("use either --at or --generation");
+    }
     if (replicationFactor != null && replicationFactor < 1) {
       throw CommandException.usage("--replication-factor must be at least 1");
     }
@@ -117,22 +151,40 @@ public final class RestoreCommand implements Callable<Integer> {
   private void restoreOnline() throws CommandException, InterruptedException {
     try (BackupDirectory directory = store.forReading(from);
         ClusterAccess cluster = transfer.connect(bootstrap)) {
-      Selection selection =
-          topics.isEmpty()
-              ? Selection.ofCluster(directory, generation)
-              : Selection.ofTopics(directory, generation, topics, newName);
+      String source = store.asWords(directory.location());
+      Selection selection = select(new Generations(directory, source));
+      var chosen =
+          new RestoreOptions(
+              transfer.bytesPerSecond,
+              replicationFactor,
+              keepsRetention,
+              isDryRun,
+              allowsUsedCluster,
+              allowsNewReaders,
+              source,
+              bootstrap.asOption(),
+              newName == null ? null : bootstrap.principal().orElse(null));
       if (groups.isEmpty()) {
-        var chosen =
-            new OnlineRestore.Options(
-                transfer.bytesPerSecond, replicationFactor, keepsRetention, bootstrap.asOption());
         new OnlineRestore(cluster, directory, chosen).run(selection);
       } else {
-        new GroupRestore(cluster).restoreNamed(selection.topics(), groups);
+        new OffsetsRestore(cluster, chosen).run(selection, groups);
       }
     } catch (DamagedFileException e) {
       throw StoreOptions.failure(e, from, "choose another --generation");
     } catch (IOException | ClusterException e) {
       throw StoreOptions.failure(e, from, "correct this, and run the command again to continue");
     }
+  }
+
+  private Selection select(Generations generations) throws IOException, CommandException {
+    Integer number = at == null ? generation : Integer.valueOf(generations.numberAt(at, topics));
+    if (!topics.isEmpty()) {
+      return Selection.ofTopics(generations, number, topics, newName);
+    }
+    Generation chosen = generations.read(number);
+    if (groups.isEmpty() && !allowsIncomplete) {
+      generations.requireComplete(chosen);
+    }
+    return Selection.ofCluster(chosen);
   }
 }

@@ -7,6 +7,7 @@ import dev.tidemark.cli.backup.store.Bucket;
 import dev.tidemark.cli.backup.store.DamagedFileException;
 import dev.tidemark.cli.backup.transfer.ClusterException;
 import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.cli.common.CommandText;
 import dev.tidemark.cli.common.FailureText;
 import dev.tidemark.cli.s3.S3Location;
 import dev.tidemark.cli.s3.S3ObjectStore;
@@ -53,6 +54,20 @@ final class StoreOptions {
         ? BackupDirectory.forWriting(bucket(target), history.given())
         : BackupDirectory.forWriting(
             directory(target).toAbsolutePath().normalize(), history.given());
+  }
+
+  /** The target and the options that reach it, as words of a suggested command. */
+  String asWords(String target) {
+    StringBuilder words = new StringBuilder(CommandText.quote(target));
+    for (var option : requireNonNull(command).commandLine().getParseResult().matchedOptionsSet()) {
+      if (option.longestName().startsWith("--s3-")) {
+        option
+            .stringValues()
+            .forEach(
+                value -> words.append(" " + option.longestName() + " " + CommandText.quote(value)));
+      }
+    }
+    return words.toString();
   }
 
   /** A directory would silently go without what was asked for, such as encryption. */

@@ -1,5 +1,6 @@
 package dev.tidemark.cli.common;
 
+import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -49,6 +50,10 @@ public final class TextTable {
   }
 
   public void print() {
+    print(System.out);
+  }
+
+  public void print(PrintStream out) {
     int columns = rows.get(0).size();
     int[] widths = new int[columns];
     for (List<String> row : rows) {
@@ -61,7 +66,7 @@ public final class TextTable {
       for (int i = 0; i < columns; i++) {
         line.append(row.get(i)).append(" ".repeat(widths[i] - row.get(i).length())).append(GAP);
       }
-      System.out.println(line.toString().stripTrailing());
+      out.println(line.toString().stripTrailing());
     }
   }
 }

@@ -191,10 +191,10 @@ class OnlineRestoreTest extends WithBackedUpCluster {
     backup("").requireSuccess();
     cluster.run("group delete g");
     new GroupOffsets(cluster.admin, "here").restart("g", Map.of(T0, 0L));
+    cluster.delete("t");
 
-    assertThat(restore("--topic t --as copy").requireSuccess().err())
-        .contains("cannot set the offsets of g");
-    assertThat(cluster.read("copy")).isEqualTo(records);
+    assertThat(restore("--topic t").requireSuccess().err()).contains("cannot set the offsets of g");
+    assertThat(cluster.read("t")).isEqualTo(records);
   }
 
   @Test

@@ -5,8 +5,8 @@ import static org.apache.kafka.common.acl.AclOperation.DESCRIBE_CONFIGS;
 
 import dev.tidemark.acl.Permissions;
 import dev.tidemark.metadata.BackupKeys;
+import dev.tidemark.metadata.TidemarkTopicKeys;
 import dev.tidemark.network.Request;
-import dev.tidemark.protocol.TopicLink;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
@@ -106,15 +106,14 @@ final class ConfigAccessRules {
   private static Errors checkAlteration(
       Permissions caller, byte type, String name, Stream<String> keys) {
     Errors error = check(caller, ALTER_CONFIGS, type, name);
-    return error == Errors.NONE ? checkLink(caller, keys.anyMatch(TopicLink::isLinkKey)) : error;
+    return error == Errors.NONE
+        ? checkGuarded(caller, keys.anyMatch(TidemarkTopicKeys::isGuarded))
+        : error;
   }
 
-  /**
-   * A link reads with its own credentials, so a right on one topic name must not be enough to
-   * direct it.
-   */
-  static Errors checkLink(Permissions caller, boolean affectsLink) {
-    return affectsLink
+  /** A right on one topic name must not be enough to direct a link or a restore. */
+  static Errors checkGuarded(Permissions caller, boolean isGuarded) {
+    return isGuarded
         ? caller.check(AclOperation.ALTER, ResourceType.CLUSTER, Resource.CLUSTER_NAME)
         : Errors.NONE;
   }

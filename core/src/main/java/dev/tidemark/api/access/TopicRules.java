@@ -8,6 +8,7 @@ import static org.apache.kafka.common.acl.AclOperation.DESCRIBE_CONFIGS;
 import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
 import dev.tidemark.acl.Permissions;
+import dev.tidemark.metadata.TidemarkTopicKeys;
 import dev.tidemark.network.Request;
 import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.protocol.request.RequestedKeys;
@@ -55,15 +56,17 @@ final class TopicRules {
       CreateTopicsRequestData.CreatableTopic topic, Permissions caller, boolean mayCreateAll) {
     Errors error = mayCreateAll ? Errors.NONE : caller.check(CREATE, TOPIC, topic.name());
     return error == Errors.NONE
-        ? ConfigAccessRules.checkLink(
-            caller, topic.configs().stream().anyMatch(one -> TopicLink.isLinkKey(one.name())))
+        ? ConfigAccessRules.checkGuarded(
+            caller,
+            topic.configs().stream().anyMatch(one -> TidemarkTopicKeys.isGuarded(one.name())))
         : error;
   }
 
   private static Errors checkAddition(String topic, Permissions caller) {
     Errors error = caller.check(ALTER, TOPIC, topic);
     return error == Errors.NONE
-        ? ConfigAccessRules.checkLink(caller, TopicLink.of(caller.topicConfigs(topic)).isMirror())
+        ? ConfigAccessRules.checkGuarded(
+            caller, TopicLink.of(caller.topicConfigs(topic)).isMirror())
         : error;
   }
 

@@ -1,5 +1,6 @@
 package dev.tidemark.api.admin;
 
+import dev.tidemark.config.AuthorizerConfigs;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.ConfigDefinition;
 import dev.tidemark.config.SupportedConfigs;
@@ -171,6 +172,11 @@ public final class ConfigDescriptions {
     if (staticConfigs.containsKey(oneMachine.name())) {
       all.add(ownKey(oneMachine, "Whether all nodes share one machine.").describe(detail));
     }
+    ConfigDefinition<Boolean> everyone = AuthorizerConfigs.ALLOW_EVERYONE;
+    if (staticConfigs.containsKey(everyone.name())) {
+      all.add(
+          ownKey(everyone, "Whether everyone may use a resource without ACLs.").describe(detail));
+    }
     Set<String> unknown = new TreeSet<>(dynamic(ConfigResource.Type.BROKER, "").keySet());
     unknown.addAll(dynamic(ConfigResource.Type.BROKER, Integer.toString(nodeId)).keySet());
     all.forEach(known -> unknown.remove(known.name()));
@@ -213,7 +219,7 @@ public final class ConfigDescriptions {
         : value == null ? null : ConfigDef.convertToString(value, key.type);
   }
 
-  /** Describes a config that Kafka does not have, and that a command reads. */
+  /** Describes a config that Kafka does not define for brokers, and that a command reads. */
   private ConfigDescription ownKey(ConfigDefinition<?> config, String documentation) {
     String name = config.name();
     String byDefault = String.valueOf(config.defaultValue());

@@ -7,6 +7,7 @@ import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.ConfigRules;
 import dev.tidemark.metadata.RejectedException;
 import dev.tidemark.metadata.ReplacedDirectories;
+import dev.tidemark.metadata.TidemarkTopicKeys;
 import dev.tidemark.protocol.request.RequestText;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -95,7 +96,10 @@ public final class ConfigAlteration {
         for (AlterConfigsRequestData.AlterableConfig config : requested.configs()) {
           proposed.put(config.name(), notNull(config.name(), config.value()));
         }
-        LinkConfigRules.keepOmitted(current, proposed);
+        // This API replaces all configs, but its callers know nothing of links and restores.
+        current.keySet().stream()
+            .filter(TidemarkTopicKeys::isGuarded)
+            .forEach(key -> proposed.putIfAbsent(key, current.get(key)));
         ReplacedDirectories.keepOmitted(current, proposed);
         BackupKeys.keepOmitted(current, proposed);
         records.addAll(decideOne(image, commit, links, resource, current, proposed));

@@ -56,13 +56,6 @@ public final class LinkConfigRules {
     this.image = image;
   }
 
-  /** AlterConfigs replaces all of a resource's configs, but its callers know nothing of links. */
-  static void keepOmitted(Map<String, String> current, Map<String, @Nullable String> proposed) {
-    current.keySet().stream()
-        .filter(TopicLink::isLinkKey)
-        .forEach(key -> proposed.putIfAbsent(key, current.get(key)));
-  }
-
   public void onCreate(String topic, Map<String, String> configs) {
     if (TopicLink.KEYS.stream().noneMatch(configs::containsKey)) {
       return;

@@ -116,7 +116,7 @@ public final class ClusterCalls {
     preferred = broker;
   }
 
-  Node preferred() {
+  public Node preferred() {
     return preferred;
   }
 

@@ -1,128 +1,201 @@
 package dev.tidemark.cli.backup.load;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.tidemark.cli.backup.store.SavedTopic;
 import dev.tidemark.cli.backup.transfer.ClusterAccess;
 import dev.tidemark.cli.backup.transfer.ClusterException;
-import dev.tidemark.cli.backup.transfer.Leaders;
-import dev.tidemark.cli.cluster.Groups;
-import dev.tidemark.cli.common.CommandException;
-import dev.tidemark.cli.common.OldValues;
-import dev.tidemark.cli.common.TextTable;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
-/** Gives groups their saved offsets. */
-public record GroupRestore(ClusterAccess cluster) {
-  /** Sets the offsets of the named groups in topics that were restored earlier. */
-  public void restoreNamed(List<RestoredTopic> topics, Set<String> groups)
-      throws CommandException, ClusterException, InterruptedException {
-    Set<String> unknown = new TreeSet<>(groups);
-    for (RestoredTopic topic : topics) {
-      topic.saved().offsets().forEach(offset -> unknown.remove(offset.group()));
-      requireRestored(topic);
-    }
-    if (!unknown.isEmpty()) {
-      throw CommandException.failed(
-          "the backup has no offsets of %s in these topics; check --group"
-              .formatted(String.join(", ", unknown)));
-    }
-    Map<String, OldValues> old = new TreeMap<>();
-    for (String group : groups) {
-      old.put(group, oldOffsets(group, topics));
-    }
-    List<ClusterException> rejections = new ArrayList<>();
-    Set<String> active =
-        restore(topics, offset -> groups.contains(offset.group()), rejections::add);
-    old.keySet().removeAll(active);
-    old.values().forEach(OldValues::print);
-    if (!rejections.isEmpty()) {
-      throw rejections.get(0);
-    }
-    if (!active.isEmpty()) {
-      throw CommandException.failed(
-          "there are members in %s; stop them, and run the command again"
-              .formatted(String.join(", ", active)));
-    }
-    System.out.println("Restored the offsets of " + String.join(", ", groups) + ".");
+/** The saved offsets that groups will get. */
+final class GroupRestore {
+  private final ClusterAccess cluster;
+
+  /** By whether it is a share group, and then by group. */
+  private final Map<Boolean, Map<String, Map<TopicPartition, OffsetAndMetadata>>> planned =
+      Map.of(false, new TreeMap<>(), true, new TreeMap<>());
+
+  private final Set<String> active = new TreeSet<>();
+
+  private GroupRestore(ClusterAccess cluster) {
+    this.cluster = cluster;
   }
 
-  private OldValues oldOffsets(String group, List<RestoredTopic> topics)
-      throws InterruptedException {
-    List<String> names = topics.stream().map(RestoredTopic::name).toList();
-    try {
-      return new OldValues(
-          Groups.offsets(cluster.admin, group, Groups.typeOf(cluster.admin, group))
-              .entrySet()
-              .stream()
-              .filter(one -> names.contains(one.getKey().topic()))
-              .map(
-                  one ->
-                      "The offset of %s in %s was %s."
-                          .formatted(group, one.getKey(), one.getValue()))
-              .sorted()
-              .toList());
-    } catch (CommandException e) {
-      return OldValues.UNKNOWN;
+  /** A saved offset, and the topic that it belongs to. */
+  private record Wanted(TopicState topic, SavedTopic.GroupOffset saved) {
+    TopicPartition partition() {
+      return new TopicPartition(topic.name(), saved.partition());
     }
   }
 
-  private void requireRestored(RestoredTopic topic)
-      throws CommandException, ClusterException, InterruptedException {
-    try (Leaders leaders = cluster.newLeaders()) {
-      if (!new TopicClaims(cluster, leaders).reachesEnd(topic)) {
-        throw CommandException.failed(
-            topic.name() + " lacks records of this backup; restore it without --group first");
-      }
-    }
-  }
-
-  /** Returns the groups that were left alone because they have members. */
-  Set<String> restore(List<RestoredTopic> topics, Predicate<SavedTopic.GroupOffset> isWanted)
+  /**
+   * Compares the saved offsets of the wanted groups with those in the cluster.
+   *
+   * @param isRequested whether the user has asked for these very offsets, so that a group may go
+   *     back in a topic that it has been reading
+   */
+  static GroupRestore plan(
+      ClusterAccess cluster,
+      List<TopicState> topics,
+      Predicate<String> isWanted,
+      boolean isRequested,
+      PermissionProbe probe,
+      PlanText text)
       throws ClusterException, InterruptedException {
-    return restore(
-        topics,
-        isWanted,
-        e -> System.err.println(TextTable.escape("Warning: " + e.getMessage() + ".")));
-  }
-
-  private Set<String> restore(
-      List<RestoredTopic> topics,
-      Predicate<SavedTopic.GroupOffset> isWanted,
-      Consumer<ClusterException> onRejected)
-      throws ClusterException, InterruptedException {
-    Map<String, Map<TopicPartition, OffsetAndMetadata>> byGroup = new TreeMap<>();
-    Set<String> shareGroups = new HashSet<>();
-    for (RestoredTopic topic : topics) {
-      for (var saved : topic.saved().offsets().stream().filter(isWanted).toList()) {
-        TopicPartition partition = new TopicPartition(topic.name(), saved.partition());
-        long offset = Math.min(saved.offset(), topic.copyOf(partition).endOffset());
-        // Without its leader epoch, which the restored log does not have.
-        byGroup
-            .computeIfAbsent(saved.group(), any -> new HashMap<>())
-            .put(partition, new OffsetAndMetadata(offset, saved.metadata()));
-        if (saved.share()) {
-          shareGroups.add(saved.group());
-        }
-      }
+    Map<String, List<Wanted>> byGroup = new TreeMap<>();
+    for (TopicState topic : topics) {
+      topic.topic().saved().offsets().stream()
+          .filter(one -> isWanted.test(one.group()))
+          .sorted(Comparator.comparingInt(SavedTopic.GroupOffset::partition))
+          .forEach(
+              one ->
+                  byGroup
+                      .computeIfAbsent(one.group(), any -> new ArrayList<>())
+                      .add(new Wanted(topic, one)));
     }
-    Set<String> active = new TreeSet<>();
+    GroupRestore restore = new GroupRestore(cluster);
+    Map<String, GroupListing> listed = byGroup.isEmpty() ? Map.of() : list(cluster);
     for (var group : byGroup.entrySet()) {
+      String id = group.getKey();
+      probe.checkOffsets(
+          id, group.getValue().stream().map(one -> one.topic.name()).collect(Collectors.toSet()));
+      GroupListing listing = listed.get(id);
+      if (hasMembers(listing)) {
+        restore.active.add(id);
+        text.note("The group " + id + " has members, and gets no offsets.");
+        continue;
+      }
+      // Looking for a group that does not exist would create the offsets topic.
+      Map<TopicPartition, Long> current = listing == null ? Map.of() : restore.offsetsOf(listing);
+      for (Wanted wanted : group.getValue()) {
+        restore.add(wanted, current.get(wanted.partition()), isRequested, text);
+      }
+    }
+    return restore;
+  }
+
+  private void add(Wanted wanted, @Nullable Long current, boolean isRequested, PlanText text) {
+    SavedTopic.GroupOffset saved = wanted.saved;
+    TopicPartition partition = wanted.partition();
+    SavedTopic.Partition copy = wanted.topic.topic().copyOf(partition);
+    long offset = Math.min(saved.offset(), copy.endOffset());
+    // A share group gets its offsets after the records, so a higher one is where it has joined.
+    boolean hasHadIt =
+        saved.share()
+            ? wanted.topic.isUnfinished() && wanted.topic.reachesEnd()
+            : wanted.topic.isPartlyLoaded();
+    if (!isRequested && hasHadIt && current != null && current > offset) {
+      text.note(
+          "Unchanged: %s has read %s up to %d, and is not set back to %d."
+              .formatted(saved.group(), partition, current, offset));
+      return;
+    }
+    if (offset < copy.startOffset()) {
+      text.warn(
+          "%s has the offset %d in %s, whose copy starts at %d, so it never gets the records in between"
+              .formatted(saved.group(), offset, partition, copy.startOffset()));
+    }
+    // Without its leader epoch, which the restored log does not have.
+    requireNonNull(planned.get(saved.share()))
+        .computeIfAbsent(saved.group(), any -> new HashMap<>())
+        .put(partition, new OffsetAndMetadata(offset, saved.metadata()));
+    var change =
+        new Change(
+            "offset",
+            "group " + saved.group(),
+            partition.toString(),
+            current == null ? null : current.toString(),
+            String.valueOf(offset));
+    text.add(change);
+    if (isRequested && current != null) {
+      text.note("The offset of %s in %s was %d.".formatted(saved.group(), partition, current));
+    }
+  }
+
+  private Map<TopicPartition, Long> offsetsOf(GroupListing group)
+      throws ClusterException, InterruptedException {
+    String id = group.groupId();
+    return cluster.retries.call(
+        "read the offsets of " + id,
+        () -> {
+          if (group.type().equals(Optional.of(GroupType.SHARE))) {
+            return cluster.groups.startOffsets(id);
+          }
+          Map<TopicPartition, Long> offsets = new HashMap<>();
+          for (var one :
+              cluster
+                  .admin
+                  .listConsumerGroupOffsets(id)
+                  .partitionsToOffsetAndMetadata()
+                  .get()
+                  .entrySet()) {
+            if (one.getValue() != null) {
+              offsets.put(one.getKey(), one.getValue().offset());
+            }
+          }
+          return offsets;
+        });
+  }
+
+  private static Map<String, GroupListing> list(ClusterAccess cluster)
+      throws ClusterException, InterruptedException {
+    Map<String, GroupListing> groups = new HashMap<>();
+    cluster
+        .retries
+        .call("list the groups", () -> cluster.admin.listGroups().all().get())
+        .forEach(one -> groups.put(one.groupId(), one));
+    return groups;
+  }
+
+  private static boolean hasMembers(@Nullable GroupListing group) {
+    return group != null
+        && group
+            .groupState()
+            .filter(state -> state != GroupState.EMPTY && state != GroupState.DEAD)
+            .isPresent();
+  }
+
+  /** The groups that have both members and saved offsets in these topics. */
+  static Set<String> activeAmong(ClusterAccess cluster, List<TopicState> topics)
+      throws ClusterException, InterruptedException {
+    Set<String> groups = new TreeSet<>();
+    topics.forEach(one -> groups.addAll(one.topic().groups()));
+    Map<String, GroupListing> listed = list(cluster);
+    groups.removeIf(group -> !hasMembers(listed.get(group)));
+    return groups;
+  }
+
+  /** The groups that are left alone because they have members. */
+  Set<String> active() {
+    return active;
+  }
+
+  /** Sets the offsets of the share groups, or of the others. */
+  void restore(boolean ofShareGroups, Consumer<ClusterException> onRejected)
+      throws ClusterException, InterruptedException {
+    for (var group : requireNonNull(planned.get(ofShareGroups)).entrySet()) {
       String id = group.getKey();
       try {
         cluster.retries.call(
-            "set the offsets of " + id,
-            () -> alter(id, shareGroups.contains(id), group.getValue()).get());
+            "set the offsets of " + id, () -> alter(id, ofShareGroups, group.getValue()).get());
       } catch (ClusterException e) {
         switch (e.error()) {
           case UNKNOWN_MEMBER_ID, NON_EMPTY_GROUP -> active.add(id);
@@ -133,7 +206,6 @@ public record GroupRestore(ClusterAccess cluster) {
         }
       }
     }
-    return active;
   }
 
   private KafkaFuture<Void> alter(

@@ -10,6 +10,7 @@ import dev.tidemark.protocol.batch.BatchFilter;
 import dev.tidemark.protocol.batch.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a partition's committed records at their offsets, from wherever the target's log ends.
@@ -41,12 +42,21 @@ final class PartitionLoad {
     this.progress = progress;
   }
 
-  void run() throws IOException, ClusterException, InterruptedException {
+  /** {@code verified} is what the verification has found, if it was kept. */
+  void run(@Nullable Uncommitted verified)
+      throws IOException, ClusterException, InterruptedException {
     writtenOffset = target.endOffset();
     progress.expect(
         -Chunk.bytesOf(
             saved.chunks().stream().filter(one -> one.endOffset() <= writtenOffset).toList()));
-    Uncommitted uncommitted = Uncommitted.in(files, saved);
+    Uncommitted uncommitted =
+        verified != null && verified.covers(writtenOffset)
+            ? verified
+            : Uncommitted.in(
+                files,
+                saved,
+                writtenOffset,
+                new Progress("Reading " + files, Chunk.bytesOf(saved.chunks()), 0));
     while (writtenOffset < saved.endOffset()) {
       nextOffset = writtenOffset;
       pending.clear();

@@ -4,6 +4,7 @@ import dev.tidemark.cli.backup.store.Chunk;
 import dev.tidemark.cli.backup.store.SavedTopic;
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.protocol.field.RestoreField;
+import dev.tidemark.server.link.TopicFacts;
 import java.time.Duration;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -33,13 +34,24 @@ final class RestoredConfigs {
   }
 
   /** What must change before records arrive, given the effective configs of the new topic. */
-  static Map<String, String> beforeRecords(SavedTopic saved, Map<String, String> effective) {
+  static Map<String, String> beforeRecords(TopicState state, Map<String, String> effective) {
+    if (state.isPartlyLoaded()) {
+      return Map.of(); // what differs now was changed on purpose
+    }
+    SavedTopic saved = state.topic().saved();
     Map<String, String> changes = new TreeMap<>(saved.defaults());
     changes.entrySet().removeAll(effective.entrySet());
     if (needsDeletePolicy(saved)) {
       changes.remove(POLICY);
     }
     return changes;
+  }
+
+  /** Whether taking the topic over would replace a value that is set on it. */
+  static boolean wouldReplace(SavedTopic saved, TopicFacts existing) {
+    return existing.explicitKeys().stream()
+        .filter(key -> saved.configs().containsKey(key) || saved.defaults().containsKey(key))
+        .anyMatch(key -> !saved.effective(key).equals(existing.configs().get(key)));
   }
 
   static Map<String, String> afterRecords(SavedTopic saved) {
@@ -59,8 +71,13 @@ final class RestoredConfigs {
    * A {@code retention.ms} that gives consumers time for the records, if some have expired. It also
    * applies to new records, so it grows only by the age of the backup and a grace period.
    */
-  static OptionalLong longerRetentionMs(SavedTopic saved, long nowMs) {
-    long retentionMs = Long.parseLong(saved.effective(TopicConfig.RETENTION_MS_CONFIG).strip());
+  static OptionalLong longerRetentionMs(TopicState state, long nowMs) {
+    SavedTopic saved = state.topic().saved();
+    String savedValue = saved.effective(TopicConfig.RETENTION_MS_CONFIG);
+    if (state.isPartlyLoaded() && state.existsAnd(found -> outlasts(found, savedValue))) {
+      return OptionalLong.empty();
+    }
+    long retentionMs = Long.parseLong(savedValue.strip());
     long oldestMs =
         saved.partitions().stream()
             .flatMap(partition -> partition.chunks().stream())
@@ -72,5 +89,13 @@ final class RestoredConfigs {
     // Older records were only waiting for their segment to expire, or have wrong timestamps.
     long ageMs = Math.min(nowMs - oldestMs, retentionMs + Math.max(0, nowMs - saved.savedMs()));
     return OptionalLong.of(ageMs + Math.min(MAX_GRACE_MS, retentionMs));
+  }
+
+  /** Whether somebody has raised the retention during an interruption. */
+  private static boolean outlasts(TopicFacts topic, String retentionMs) {
+    long ownMs =
+        Long.parseLong(
+            topic.configs().getOrDefault(TopicConfig.RETENTION_MS_CONFIG, retentionMs).strip());
+    return ownMs < 0 || ownMs > Long.parseLong(retentionMs.strip());
   }
 }

@@ -3,7 +3,6 @@ package dev.tidemark.cli.backup.load;
 import dev.tidemark.cli.backup.transfer.ClusterAccess;
 import dev.tidemark.cli.backup.transfer.ClusterException;
 import dev.tidemark.cli.backup.transfer.Leaders;
-import dev.tidemark.cli.backup.transfer.OffsetKind;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.protocol.TopicLink;
@@ -11,7 +10,6 @@ import dev.tidemark.protocol.field.RestoreField;
 import dev.tidemark.server.link.TopicFacts;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -34,46 +32,20 @@ record TopicClaims(ClusterAccess cluster, Leaders leaders) {
     return topic.configs().getOrDefault(RestoreField.CONFIG, "");
   }
 
-  private Map<TopicPartition, Long> endOffsets(String topic)
-      throws ClusterException, InterruptedException {
-    return cluster.retries.call(
-        "read the offsets",
-        () ->
-            OffsetKind.HIGH_WATERMARK.read(
-                leaders, cluster.describe(List.of(topic)).values(), new HashMap<>()));
-  }
-
-  /** Whether each partition ends at or after the end of its copy. */
-  boolean reachesEnd(RestoredTopic topic) throws ClusterException, InterruptedException {
-    Map<TopicPartition, Long> ends = endOffsets(topic.name());
-    return topic.partitions().stream()
-        .allMatch(one -> ends.getOrDefault(one, -1L) >= topic.copyOf(one).endOffset());
-  }
-
-  /** Whether a run that was interrupted in its last step may have opened this topic. */
-  boolean mayBeFinished(RestoredTopic topic, TopicFacts existing)
-      throws ClusterException, InterruptedException {
-    return isInUse(existing) && reachesEnd(topic);
-  }
-
-  private boolean isInUse(TopicFacts existing) throws ClusterException, InterruptedException {
-    return restoreIdOf(existing).isEmpty()
-        && endOffsets(existing.name()).values().stream().anyMatch(offset -> offset > 0);
-  }
-
-  /** Fails if the existing topic cannot take the restore. Changes nothing. */
-  void check(RestoredTopic topic, TopicFacts existing)
-      throws CommandException, ClusterException, InterruptedException {
-    String id = restoreIdOf(existing);
-    if (id.equals(topic.restoreId())) {
+  /** Fails if an existing topic cannot take the restore. */
+  static void check(TopicState state) throws CommandException {
+    RestoredTopic topic = state.topic();
+    TopicFacts existing = state.existing();
+    if (existing == null || state.isUnfinished()) {
       return;
     }
+    String id = restoreIdOf(existing);
     if (!id.isEmpty() && !id.equals(CHECKING)) {
       throw CommandException.failed(
           "%s holds part of another restore (%s); continue that with --generation, or delete the topic"
               .formatted(topic.name(), id));
     }
-    if (isInUse(existing)) {
+    if (state.isInUse()) {
       throw rejected(topic, "has had records");
     }
     if (existing.partitions() > topic.partitions().size()) {
@@ -91,26 +63,38 @@ record TopicClaims(ClusterAccess cluster, Leaders leaders) {
             .formatted(topic.name(), reason, topic.saved().name()));
   }
 
+  static NewTopic newTopic(RestoredTopic topic, int replicas) {
+    return new NewTopic(topic.name(), topic.partitions().size(), (short) replicas)
+        .configs(RestoredConfigs.initial(topic));
+  }
+
+  /** A broker's denial of an admin request does not name the topic. */
+  static ClusterException withName(ClusterException e, RestoredTopic topic) {
+    return e.error() == Errors.TOPIC_AUTHORIZATION_FAILED
+        ? new ClusterException(
+            String.valueOf(e.getMessage()), new TopicAuthorizationException(Set.of(topic.name())))
+        : e;
+  }
+
   /** Creates the topic, or takes it over. */
-  void claim(RestoredTopic topic, int replicas)
+  void claim(TopicState planned, int replicas)
       throws CommandException, ClusterException, InterruptedException {
-    NewTopic created =
-        new NewTopic(topic.name(), topic.partitions().size(), (short) replicas)
-            .configs(RestoredConfigs.initial(topic));
+    RestoredTopic topic = planned.topic();
+    if (planned.isUnfinished()) {
+      return;
+    }
+    NewTopic created = newTopic(topic, replicas);
     try {
       cluster.retries.call(
           "create " + topic.name(),
           () -> cluster.admin.createTopics(List.of(created)).topicId(topic.name()).get());
     } catch (ClusterException e) {
-      if (e.error() == Errors.TOPIC_AUTHORIZATION_FAILED) { // the broker's error has no name
-        throw CommandException.failed(new TopicAuthorizationException(Set.of(topic.name())));
-      }
       if (e.error() != Errors.TOPIC_ALREADY_EXISTS) {
-        throw e;
+        throw withName(e, topic);
       }
       TopicFacts existing = await(List.of(topic), (wanted, found) -> true).get(0);
-      check(topic, existing);
-      if (!restoreIdOf(existing).equals(topic.restoreId())) {
+      check(TopicState.read(cluster, leaders, List.of(topic)).get(0));
+      if (!topic.isBegunIn(existing)) {
         takeOver(topic, existing);
       }
     }

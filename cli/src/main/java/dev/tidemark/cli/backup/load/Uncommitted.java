@@ -4,6 +4,7 @@ import dev.tidemark.cli.backup.store.Chunk;
 import dev.tidemark.cli.backup.store.ChunkFiles;
 import dev.tidemark.cli.backup.store.ChunkReader;
 import dev.tidemark.cli.backup.store.SavedTopic;
+import dev.tidemark.cli.backup.transfer.Progress;
 import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.protocol.batch.BatchRecords;
 import java.io.IOException;
@@ -23,12 +24,22 @@ final class Uncommitted {
 
   private record Open(long firstOffset, short producerEpoch) {}
 
-  private Uncommitted() {}
+  private final long fromOffset;
 
-  static Uncommitted in(ChunkFiles files, SavedTopic.Partition saved) throws IOException {
-    Uncommitted found = new Uncommitted();
+  private Uncommitted(long fromOffset) {
+    this.fromOffset = fromOffset;
+  }
+
+  /**
+   * Reads, and so verifies, the chunks that end after {@code fromOffset}. Earlier ones do not
+   * matter, since a transaction's outcome follows its records.
+   */
+  static Uncommitted in(
+      ChunkFiles files, SavedTopic.Partition saved, long fromOffset, Progress progress)
+      throws IOException, InterruptedException {
+    Uncommitted found = new Uncommitted(fromOffset);
     BatchHeader header = new BatchHeader();
-    for (Chunk chunk : saved.chunks().stream().filter(Chunk::transactional).toList()) {
+    for (Chunk chunk : chunksAfter(saved, fromOffset)) {
       try (ChunkReader reader = files.read(chunk)) {
         for (ByteBuffer batch = reader.next(); batch != null; batch = reader.next()) {
           if (header.wrap(batch, 0).isTransactional()) {
@@ -36,12 +47,26 @@ final class Uncommitted {
           }
         }
       }
+      progress.advance(chunk.bytes());
     }
     if (saved.committedProducers() != null) {
       saved.committedProducers().forEach(found.open::remove);
     }
     List.copyOf(found.open.keySet()).forEach(producer -> found.abort(producer, Long.MAX_VALUE));
     return found;
+  }
+
+  static List<Chunk> chunksAfter(SavedTopic.Partition saved, long offset) {
+    return saved.chunks().stream().filter(chunk -> chunk.endOffset() > offset).toList();
+  }
+
+  /** Whether it knows the outcome of all batches from this offset on. */
+  boolean covers(long offset) {
+    return offset >= fromOffset;
+  }
+
+  int transactions() {
+    return ranges.values().stream().mapToInt(Map::size).sum();
   }
 
   private void add(BatchHeader header, ByteBuffer batch) {
