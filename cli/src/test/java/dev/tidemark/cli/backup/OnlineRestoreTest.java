@@ -203,19 +203,21 @@ class OnlineRestoreTest extends WithBackedUpCluster {
     List<String> commands =
         Files.readAllLines(Path.of("../docs/backup.md")).stream()
             .map(String::strip)
-            .filter(line -> line.startsWith("bin/tidemark "))
+            .filter(line -> line.matches("bin/tidemark .* /backups/main.*"))
+            .filter(line -> !line.contains("--every")) // which never ends
             .map(
                 line ->
                     line.replace("bin/tidemark ", "").replace("/backups/main", backups.toString()))
             .toList();
-    assertThat(commands).hasSize(6);
+    List<String> restores = commands.stream().filter(one -> one.startsWith("restore ")).toList();
+    assertThat(restores).hasSize(3);
 
-    commands.subList(0, 3).forEach(cluster::run);
+    commands.stream().filter(one -> one.startsWith("backup ")).forEach(cluster::run);
     cluster.delete("orders");
-    commands.subList(3, 5).forEach(cluster::run);
+    restores.subList(0, 2).forEach(cluster::run);
     assertThat(cluster.read("orders-old")).isEqualTo(records).isEqualTo(cluster.read("orders"));
     start(1, Map.of());
-    cluster.run(commands.get(5));
+    cluster.run(restores.get(2));
     assertThat(cluster.read("orders")).isEqualTo(records);
   }
 
