@@ -91,7 +91,9 @@ class OnlineBackupTest extends WithBackedUpCluster {
     CommandUnderTest verify = cluster.attempt("backup --verify " + backups);
     verify.requireRejected(ExitCodes.FAILURE, "is damaged");
     assertThat(verify.out()).contains("generation 1: t-0");
-    restore("--topic t --as copy").requireRejected(ExitCodes.FAILURE, "nothing is restored");
+    CommandUnderTest refused = restore("--topic t --as copy");
+    assertThat(refused.exitCode()).isEqualTo(ExitCodes.FAILURE);
+    assertThat(refused.err()).contains("tidemark: nothing is restored");
     assertThat(cluster.describe("copy")).isNull();
 
     assertThat(backup("").requireSuccess().err()).contains("t-0 is copied again");

@@ -5,6 +5,7 @@ import static org.apache.kafka.common.protocol.Errors.NONE;
 import static org.apache.kafka.common.resource.ResourceType.CLUSTER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.api.Topologies;
 import dev.tidemark.config.AuthorizerConfigs;
 import dev.tidemark.node.SimBroker;
 import dev.tidemark.node.SimClient;
@@ -19,6 +20,10 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.CreateAclsRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.KeyValue;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Subtopology;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TopicInfo;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Topology;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AlterConfigsRequest;
@@ -91,5 +96,15 @@ class RestoreAccessTest {
     assertThat(replaceConfigs("retention.ms", "-1")).containsExactly(NONE);
 
     assertThat(node.image().configs().configMapForResource(LOCKED)).containsEntry(KEY, "id");
+  }
+
+  @Test
+  void aStreamsTopologyCannotAskForIt() {
+    var config = new KeyValue().setKey(KEY).setValue("");
+    var changelog = new TopicInfo().setName("changelog").setTopicConfigs(List.of(config));
+    var part = new Subtopology().setSubtopologyId("0").setStateChangelogTopics(List.of(changelog));
+
+    assertThat(Topologies.problemWith(new Topology().setSubtopologies(List.of(part))))
+        .contains("a restore");
   }
 }
