@@ -200,6 +200,10 @@ public final class ClusterNode {
     observer.beforeDamage(this, dirName);
   }
 
+  public void notifyRot(String dirName, long offset) {
+    observer.beforeRot(this, dirName, offset);
+  }
+
   /** Removes a partition's directory, if it exists. Call while the node is down. */
   public void removeReplica(String dirName) {
     try {

@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  * compacted topic gets a forged record.
  */
 final class ComparisonSetup {
+  /** A replica rightly waits this long for a record that another node's clock has stamped. */
+  private static final long MAX_CLOCK_SPREAD_MS = 21 * 60_000;
+
+  private static final long POLL_MS = 1_000;
   private static final int PERCENT_FREQUENT = 70;
   private static final int PERCENT_FORGED = 50;
   private static final int MAX_INTERVAL_MS = 5_000;
@@ -133,6 +137,11 @@ final class ComparisonSetup {
               () -> checks.isFullyInSync() && unequal(topic).isEmpty());
     }
     if (isFrequent) { // otherwise the next full pass is a day away
+      for (long ms = 0;
+          ms < MAX_CLOCK_SPREAD_MS && checks.survey().hasCopyWithinCompactionLag();
+          ms += POLL_MS) {
+        cluster.scheduler.runForMs(POLL_MS);
+      }
       boolean unused =
           end.await(
               () -> Invariant.COPY_CONFIRMED.word() + " " + checks.survey().unconfirmedCopies(),

@@ -23,5 +23,8 @@ public interface NodeObserver {
   /** Called when the files of a replica are damaged or removed, before the node reopens it. */
   default void beforeDamage(ClusterNode node, String dirName) {}
 
+  /** Called when a fault changes a byte of the batch that starts at this offset. */
+  default void beforeRot(ClusterNode node, String dirName, long offset) {}
+
   NodeObserver NONE = new NodeObserver() {};
 }

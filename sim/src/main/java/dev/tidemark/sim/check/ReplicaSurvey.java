@@ -159,6 +159,21 @@ public final class ReplicaSurvey {
         .toList();
   }
 
+  /**
+   * Whether a copy cannot be compared yet, because a replica's cleaner may be waiting for its lag.
+   */
+  public boolean hasCopyWithinCompactionLag() {
+    return all.get()
+        .filter(one -> one.log.manifest().loaded().copied().endOffset() > one.log.logStartOffset())
+        .flatMap(copy -> replicas(copy.log.id().topic(), copy.log.id().partition()))
+        .map(one -> one.log)
+        .anyMatch(
+            log ->
+                log.config().compact()
+                    && log.config().minCompactionLagMs() > 0
+                    && !log.manifest().loaded().compaction().isApplied(log.logStartOffset()));
+  }
+
   /** The partitions that have an open replica. */
   public List<LogId> partitions() {
     return all.get().map(one -> one.model.id).distinct().toList();

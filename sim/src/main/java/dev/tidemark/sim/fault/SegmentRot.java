@@ -97,6 +97,7 @@ final class SegmentRot {
     if (!node.isRunning()) {
       node.notifyDamage(rot.id.dirName());
     }
+    node.notifyRot(rot.id.dirName(), batch.baseOffset());
     node.afterEvents(rot::watchForCopy);
     node.machine().disk().rotLatently(rot.path, batch.position() + index, mask);
     return rot;
