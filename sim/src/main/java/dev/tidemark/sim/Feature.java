@@ -17,6 +17,8 @@ public enum Feature {
   COMPACTED_TRANSACTIONS,
   /** The run ends with power outages under transactions on topics that do not sync. */
   UNSYNCED_TRANSACTIONS,
+  /** A backup takes cuts throughout the run. */
+  CUTS,
   /** The run ends with a restore during which nodes lose power. */
   RESTORE,
   /** The run ends with the recovery from a lost quorum. */

@@ -18,6 +18,7 @@ import dev.tidemark.sim.fault.FaultKind;
 import dev.tidemark.sim.fault.FaultMix;
 import dev.tidemark.sim.fault.FaultShape;
 import dev.tidemark.sim.load.Bystander;
+import dev.tidemark.sim.load.CutClient;
 import dev.tidemark.sim.load.DrawnConsumer;
 import dev.tidemark.sim.load.LevelReader;
 import dev.tidemark.sim.load.MisconfiguredBroker;
@@ -66,6 +67,7 @@ public final class Simulation {
   private static final int PERCENT_SHARDED = 50;
   private static final int PERCENT_OPERATOR = 40;
   private static final int PERCENT_LINKED = 17;
+  private static final int PERCENT_CUTS = 30;
   private static final int PERCENT_UNIFORM = 25;
   private static final long REPEAT_LIMIT_MS = 60_000;
   private static final int MAX_SHARDS = 4;
@@ -454,6 +456,11 @@ public final class Simulation {
     bystanders.forEach(
         one -> service.require("a write of " + one.name(), one::writes, one::partitions));
     List<RoutingClient> routing = startRoutingClients(service);
+    // With this name, no seed that a planted bug has recorded without cuts draws them.
+    CutClient cuts =
+        coverage.addIf(Feature.CUTS, cluster.randomness("backups-964").chance(PERCENT_CUTS))
+            ? new CutClient(cluster, TOPIC, checks.cuts())
+            : null;
     FaultMix faults = runFaults(load);
     if (operator != null) {
       operator.stop();
@@ -485,6 +492,12 @@ public final class Simulation {
     }
     if (transactional != null) {
       end.verify(transactional, transactions);
+      checks.cuts().verifyTransactions(checks.image());
+    }
+    if (cuts != null) {
+      int before = cuts.wholeCuts();
+      boolean unused = end.await(() -> "a cut of all partitions", () -> cuts.wholeCuts() > before);
+      cuts.stop();
     }
     end.verifyProducers(topic -> expiresProducers() && !topic.equals(TOPIC));
     groups.verify(end);

@@ -7,9 +7,12 @@ import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.shard.Join;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
@@ -30,9 +33,6 @@ final class RecordDeletion {
       LoggerFactory.getLogger("dev.tidemark.partition.RecordDeletion");
   private static final long TO_HIGH_WATERMARK = -1;
 
-  /** A request with a shorter timeout does not wait for a backup, since it could fail by that. */
-  private static final int MIN_DEFERRED_TIMEOUT_MS = 10_000;
-
   private final Partitions partitions;
   private final Timers timers;
 
@@ -49,45 +49,66 @@ final class RecordDeletion {
       DeleteRecordsRequestData data, Consumer<DeleteRecordsResponseData> done) {
     DeleteRecordsResponseData response = new DeleteRecordsResponseData();
     DelayedDeleteRecords waiting = new DelayedDeleteRecords(timers, () -> done.accept(response));
-    Set<PartitionLeader> unproven = new HashSet<>();
-    Join proofs =
-        Join.of(
-            1,
-            () -> {
-              if (!waiting.isCanceled()) {
-                deleteAll(data, unproven, response, waiting);
-              }
-            });
+    List<PartitionLeader> leaders = new ArrayList<>();
     for (DeleteRecordsTopic topic : data.topics()) {
       for (DeleteRecordsPartition requested : topic.partitions()) {
         PartitionLeader leader = partitions.find(topic.name(), requested.partitionIndex());
         if (leader != null) {
-          proofs.expectAnother();
-          Runnable prove = () -> prove(leader, unproven, proofs);
-          if (data.timeoutMs() >= MIN_DEFERRED_TIMEOUT_MS
-              && leader.cutHold().defersRemovalsOf(leader)) {
-            leader.cutHold().whenRemovalsResume(prove);
-          } else {
-            prove.run();
-          }
+          leaders.add(leader);
         }
       }
     }
-    proofs.arrive();
+    Set<PartitionLeader> unproven = new HashSet<>();
+    afterBackup(
+        leaders,
+        data.timeoutMs(),
+        timeoutMs ->
+            prove(
+                leaders,
+                unproven,
+                () -> {
+                  if (!waiting.isCanceled()) {
+                    deleteAll(data, unproven, response, waiting);
+                    waiting.await(timeoutMs);
+                  }
+                }));
     return waiting;
   }
 
-  private void prove(PartitionLeader leader, Set<PartitionLeader> unproven, Join proofs) {
-    partitions
-        .proofs()
-        .prove(
-            leader,
-            isProven -> {
-              if (!isProven) {
-                unproven.add(leader);
-              }
-              proofs.arrive();
+  /** Gives a backup that reads up to a cut at most half of the timeout, and passes on the rest. */
+  private void afterBackup(List<PartitionLeader> leaders, int timeoutMs, IntConsumer next) {
+    if (leaders.isEmpty()
+        || !leaders.stream().allMatch(leader -> leader.cutHold().defersRemovalsOf(leader))) {
+      next.accept(timeoutMs);
+      return;
+    }
+    int halfMs = Math.max(0, timeoutMs / 2);
+    Join first = Join.of(1, () -> next.accept(halfMs));
+    Timers.Timer limit = timers.schedule(halfMs, first::arrive);
+    leaders
+        .get(0)
+        .cutHold()
+        .whenRemovalsResume(
+            () -> {
+              limit.cancel();
+              first.arrive();
             });
+  }
+
+  private void prove(List<PartitionLeader> leaders, Set<PartitionLeader> unproven, Runnable done) {
+    Join proofs = Join.of(leaders.size(), done);
+    for (PartitionLeader leader : leaders) {
+      partitions
+          .proofs()
+          .prove(
+              leader,
+              isProven -> {
+                if (!isProven) {
+                  unproven.add(leader);
+                }
+                proofs.arrive();
+              });
+    }
   }
 
   private void deleteAll(
@@ -102,7 +123,6 @@ final class RecordDeletion {
       }
       response.topics().add(result);
     }
-    waiting.await(data.timeoutMs());
   }
 
   private DeleteRecordsPartitionResult delete(

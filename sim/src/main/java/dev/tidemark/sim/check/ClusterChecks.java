@@ -69,7 +69,9 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
   private final ClientResponses responses;
   private final MatchingLogs metadataLogs;
   private final VoterDisks voters;
+  private final CutHistory cuts;
   private final Map<LogId, Long> purgedEndOffsets = new HashMap<>();
+  private final Set<Rot> rotten = new HashSet<>();
   private final Set<String> forgedTopics = new HashSet<>();
   private final Set<Integer> mayBeFenced = new HashSet<>();
   private final Set<LogId> electedByOperator = new HashSet<>();
@@ -98,6 +100,8 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
     this.reads = new ReadChecks(violations, models);
     this.completeness = new Completeness(metadata, violations, this::replicaOn);
     this.recovered = new RecoveredLogs(violations, metadata);
+    this.cuts =
+        new CutHistory(violations, id -> hasModel(id.topic()) ? partitionModels.get(id) : null);
     this.voters = new VoterDisks(violations);
     this.responses = new ClientResponses(models, violations, host -> byHost.containsKey(host));
     this.metadataLogs = new MatchingLogs(METADATA, violations);
@@ -249,6 +253,10 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
       node.setObserver(this);
     }
     cluster.tap(responses);
+  }
+
+  public CutHistory cuts() {
+    return cuts;
   }
 
   public ReadChecks reads() {
@@ -535,6 +543,16 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
     }
   }
 
+  /**
+   * No CRC covers a base offset, so a comparison may find the batch missing rather than damaged.
+   */
+  @Override
+  public void beforeRot(ClusterNode node, String dirName, long offset) {
+    rotten.add(new Rot(node.id(), dirName, offset));
+  }
+
+  private record Rot(int nodeId, String dirName, long offset) {}
+
   /** Declares that a fault may change the value of this record in one replica. */
   public void expectForgery(LogId id, long offset) {
     modelOf(id).committed.allowForgery(offset);
@@ -544,6 +562,8 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
   private void compareLogs(NodeTracker node, NodeInsight insight) throws IOException {
     for (ReplicaDifference one : insight.differences()) {
       if (one.state() != ReplicaDifference.State.UNREADABLE
+          && !rotten.contains(
+              new Rot(one.brokerId(), one.topic() + "-" + one.partition(), one.offset()))
           && !mayDiffer(one.topic())
           && !isExplainedByPromotion(one, insight)) {
         violations.add(
@@ -656,6 +676,7 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
   /** Called when a leader's high watermark has moved. */
   void onHighWatermark(ReplicaTracker leader, int nodeId, long highWatermark) {
     if (leader.model.advance(nodeId, leader, highWatermark)) {
+      cuts.onCommitted(leader.model.id, highWatermark);
       completeness.check(leader.model, Invariant.HIGH_WATERMARK_COUNTS_ALL);
     }
   }

@@ -144,6 +144,8 @@ public enum Invariant {
   SHARE_MONOTONIC,
   /** A task of a Streams group moves only after its member has given it up or has expired. */
   ONE_ACTIVE_TASK,
+  /** A backup's cut is a state that the cluster was in, and splits no transaction. */
+  ONE_INSTANT,
   /** A mirror commits only what its source has committed. */
   MIRROR_PREFIX,
   /** A mirror's leader epoch is above that of every batch in its log. */

@@ -41,6 +41,7 @@ public final class TransactionHistory {
   public static final int PRUNED_PARTITION = 1;
 
   public static final int OUTPUT_PARTITION = 2;
+  public static final String COPYING_GROUP = "mill";
   public static final String INPUT = "in-";
   public static final String OUTPUT = "out-";
 

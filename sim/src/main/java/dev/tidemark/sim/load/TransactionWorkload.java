@@ -30,7 +30,8 @@ public final class TransactionWorkload {
             new TransactionalWriter(cluster, "teller1", false, history),
             new TransactionalWriter(cluster, "teller2", version2, history));
     boolean processorVersion2 = version2 && cluster.randomness("processor").chance(50);
-    this.processor = new Processor(cluster, "mill", processorVersion2, history);
+    this.processor =
+        new Processor(cluster, TransactionHistory.COPYING_GROUP, processorVersion2, history);
     for (int partition = 0; partition < TransactionHistory.PARTITIONS; partition++) {
       readers.add(new CommittedReader(cluster, partition, history));
     }
