@@ -12,6 +12,8 @@
   <properties>
     <jar.skipIfEmpty>true</jar.skipIfEmpty>
     <maven.install.skip>true</maven.install.skip>
+    <!-- Once this is kafka.version, FileSource can drop its subclasses. -->
+    <connect-file.version>4.3.1</connect-file.version>
   </properties>
 
   <dependencies>
@@ -39,12 +41,19 @@
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-tools</artifactId>
       <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>org.apache.kafka</groupId>
-          <artifactId>connect-runtime</artifactId>
-        </exclusion>
-      </exclusions>
+    </dependency>
+    <!-- A real source connector, which backups must restore without a gap. -->
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>connect-runtime</artifactId>
+      <version>${kafka.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>connect-file</artifactId>
+      <version>${connect-file.version}</version>
+      <scope>test</scope>
     </dependency>
     <!-- Apache Kafka's own broker, as the program that the differential test asks the same as ours. -->
     <dependency>
