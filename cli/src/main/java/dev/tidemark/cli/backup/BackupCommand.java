@@ -106,7 +106,8 @@ public final class BackupCommand implements Callable<Integer> {
 
   private void backUpOnline(String root) throws CommandException, InterruptedException {
     history.validate();
-    // With --every, a mistake in the file or the addresses must not wait for a retry.
+    // With --every, these mistakes must not hide behind an outage.
+    store.validate(root);
     bootstrap.reloaded().disconnect();
     StopSignal signal = new StopSignal(schedule.every != null);
     try (signal) {

@@ -42,6 +42,16 @@ final class StoreOptions {
     }
   }
 
+  /** Finds the usage errors without touching the target. */
+  void validate(String target) throws CommandException {
+    if (S3Location.isUrl(target)) {
+      S3Location unusedLocation = S3Location.parse(target);
+      var unusedConfig = s3.config(S3Options.environment(), Duration.ZERO);
+    } else {
+      Path unused = directory(target);
+    }
+  }
+
   BackupDirectory forReading(String target) throws IOException, CommandException {
     return S3Location.isUrl(target)
         ? BackupDirectory.forReading(bucket(target))

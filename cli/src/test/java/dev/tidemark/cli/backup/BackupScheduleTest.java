@@ -135,6 +135,8 @@ class BackupScheduleTest implements BackupSchedule.Timer {
     "--to d --every 1h --keep 0, --keep must be at least 1",
     "--to d --every 1h -b localhost:port, localhost:port",
     "--to d --every 1h --config server.properties, --every is for a running cluster",
+    "--to s3:// --every 1h, s3://BUCKET/PREFIX",
+    "--to d --every 1h --s3-region r, is for a bucket",
     "--verify d --every 1h, need --to"
   })
   void aUsageErrorEndsTheCommandAtOnce(String options, String message) {
