@@ -65,7 +65,7 @@ final class RunOptions {
   @Option(
       names = "--partitions",
       paramLabel = "N",
-      description = "For the partitions, console, link and migration workloads.")
+      description = "For the partitions, console, link, migration and backup-cut workloads.")
   @Nullable Integer partitions;
 
   @Option(names = "--scale", paramLabel = "X", description = "Multiplies durations and volumes.")

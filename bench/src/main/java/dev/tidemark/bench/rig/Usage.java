@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A reading of /proc, summed over processes.
@@ -36,6 +37,23 @@ public record Usage(
       rss += field(process.resolve("status"), "VmRSS:") * 1024;
     }
     return new Usage(System.nanoTime() / 1e9, cpu, jit, stealSecondsSinceBoot(), diskRead, rss);
+  }
+
+  /** Waits for a process to end, and returns its highest RSS up to its last 50 ms. */
+  public static long peakRssBytes(Process process) throws IOException, InterruptedException {
+    Path status = Path.of("/proc/" + process.pid(), "status");
+    long peakKib = 0;
+    while (!process.waitFor(50, TimeUnit.MILLISECONDS)) {
+      try {
+        peakKib = Math.max(peakKib, field(status, "VmHWM:"));
+      } catch (IOException | NumberFormatException e) {
+        // A process that is ending has no such line, or no file.
+        if (!process.waitFor(10, TimeUnit.SECONDS)) {
+          throw e;
+        }
+      }
+    }
+    return peakKib * 1024;
   }
 
   static double stealSecondsSinceBoot() throws IOException {

@@ -3,6 +3,7 @@ package dev.tidemark.bench.workload;
 import dev.tidemark.bench.load.PacedWriter;
 import dev.tidemark.bench.load.Topic;
 import dev.tidemark.bench.report.Samples;
+import dev.tidemark.bench.rig.Bucket;
 import dev.tidemark.bench.rig.Cluster;
 import dev.tidemark.bench.rig.ClusterSpec;
 import dev.tidemark.bench.rig.Rig;
@@ -10,6 +11,7 @@ import dev.tidemark.bench.rig.Tidemark;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -64,23 +66,33 @@ final class Backup extends Workload {
 
   private static String backUp(Trial trial, Path directory, String row) throws Exception {
     long startNs = System.nanoTime();
-    String output =
-        trial.rig.run(
-            ((Tidemark) trial.product()).launcher(),
-            "backup",
-            "--to",
-            directory.toString(),
-            "--bootstrap-server",
-            "127.0.0.1:" + trial.cluster().node(1).clientPort());
+    String output = trial.rig.run(command(trial, trial.cluster(), directory.toString()));
     trial.record(row, Trial.secondsSince(startNs));
     return output;
+  }
+
+  static List<String> command(Trial trial, Cluster cluster, String target) {
+    return List.of(
+        ((Tidemark) trial.product()).launcher(),
+        "backup",
+        "--to",
+        target,
+        "--bootstrap-server",
+        "127.0.0.1:" + cluster.node(1).clientPort());
+  }
+
+  /** The caller may add options. */
+  static List<String> command(Trial trial, Cluster cluster, Bucket bucket, String prefix) {
+    List<String> command = new ArrayList<>(bucket.environment());
+    command.addAll(command(trial, cluster, bucket.url(prefix)));
+    return command;
   }
 
   private static long logBytes(Cluster cluster, Topic topic) throws IOException {
     return bytesIn(cluster.directories(topic), ".log") / cluster.size();
   }
 
-  private static long bytesIn(List<Path> directories, String suffix) throws IOException {
+  static long bytesIn(List<Path> directories, String suffix) throws IOException {
     long bytes = 0;
     for (Path directory : directories) {
       try (Stream<Path> files = Files.walk(directory)) {

@@ -68,7 +68,12 @@ public final class Catalog {
           new CompactedJoin(),
           new Repairs(),
           new Mirroring(),
-          new Migration());
+          new Migration(),
+          new BackupCut("backup-cut", 1_000),
+          new BackupCut("backup-cut-20000", 20_000),
+          new BackupSchedule(),
+          new BackupRate(),
+          new BackupMemory());
 
   /** The workloads that run if none is named. */
   public static final Set<String> DEFAULT =
