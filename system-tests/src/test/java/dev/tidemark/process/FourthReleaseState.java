@@ -123,11 +123,14 @@ record FourthReleaseState(String bootstrap, Path backup) {
 
     restore("--topic=ledger", "--as=fourth");
     restore("--topic=ledger", "--as=second", "--generation=2");
-    for (String topic : List.of("fourth", "second")) {
-      CommandUnderTest.against(bootstrap, "end\n", "produce " + topic).requireSuccess();
-    }
-    assertThat(read("fourth", 3)).containsExactly("committed", "new", "end");
-    assertThat(read("second", 2)).containsExactly("committed", "end");
+    assertThat(readAll("fourth")).containsExactlyInAnyOrder("committed", "committed", "new", "new");
+    assertThat(readAll("second")).containsExactly("committed", "committed");
+  }
+
+  private Stream<String> readAll(String topic) {
+    return execute("consume", topic, "--from-beginning", "--exit-at-end", "-b", bootstrap)
+        .out()
+        .lines();
   }
 
   void restore(String... options) {

@@ -130,10 +130,13 @@ class RestoreScopeTest extends WithBackedUpCluster {
 
   @Test
   void aContinuedRestoreKeepsWhatHasChangedSinceItsInterruption() throws Exception {
+    cluster.create("unloaded", 1, Map.of());
+    backup("").requireSuccess();
     start(1, WITH_ACLS);
     interruptRestore("");
     revokeAndRaiseRetention();
     cluster.run("config set --topic t retention.ms=-1");
+    cluster.run("config set --topic unloaded retention.ms=-1");
     cluster.commit("g", "t", 3);
 
     assertThat(restore("").requireSuccess().out()).contains("Restored the cluster");
@@ -141,6 +144,7 @@ class RestoreScopeTest extends WithBackedUpCluster {
     assertNotRewound();
     assertThat(cluster.committed("g", "t").offset()).isEqualTo(3);
     assertThat(cluster.describe("t").configs()).containsEntry("retention.ms", "-1");
+    assertThat(cluster.describe("unloaded").configs()).containsEntry("retention.ms", "-1");
     assertThat(cluster.run("quota list").out()).contains("bob");
     assertThat(cluster.read("t")).isEqualTo(records);
   }

@@ -33,14 +33,20 @@ final class RestoredConfigs {
     return configs;
   }
 
+  /** Also replaces the topic's own values, so that a continued restore can trust those it finds. */
+  static Map<String, String> onTakeover(RestoredTopic topic, TopicFacts existing) {
+    Map<String, String> configs = new TreeMap<>(topic.saved().defaults());
+    configs.keySet().retainAll(existing.explicitKeys());
+    configs.putAll(initial(topic));
+    return configs;
+  }
+
   /** What must change before records arrive, given the effective configs of the new topic. */
   static Map<String, String> beforeRecords(TopicState state, Map<String, String> effective) {
-    if (state.isPartlyLoaded()) {
-      return Map.of(); // what differs now was changed on purpose
-    }
     SavedTopic saved = state.topic().saved();
     Map<String, String> changes = new TreeMap<>(saved.defaults());
     changes.entrySet().removeAll(effective.entrySet());
+    changes.keySet().removeIf(state::hasSettled);
     if (needsDeletePolicy(saved)) {
       changes.remove(POLICY);
     }
@@ -74,7 +80,8 @@ final class RestoredConfigs {
   static OptionalLong longerRetentionMs(TopicState state, long nowMs) {
     SavedTopic saved = state.topic().saved();
     String savedValue = saved.effective(TopicConfig.RETENTION_MS_CONFIG);
-    if (state.isPartlyLoaded() && state.existsAnd(found -> outlasts(found, savedValue))) {
+    if (state.hasSettled(TopicConfig.RETENTION_MS_CONFIG)
+        && state.existsAnd(found -> outlasts(found, savedValue))) {
       return OptionalLong.empty();
     }
     long retentionMs = Long.parseLong(savedValue.strip());

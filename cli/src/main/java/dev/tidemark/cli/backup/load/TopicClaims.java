@@ -121,7 +121,9 @@ record TopicClaims(ClusterAccess cluster, Leaders leaders) {
           "add partitions to " + topic.name(),
           () -> cluster.admin.createPartitions(growth).all().get());
     }
-    cluster.alter(Map.of(topic.resource(), ClusterAccess.setting(RestoredConfigs.initial(topic))));
+    cluster.alter(
+        Map.of(
+            topic.resource(), ClusterAccess.setting(RestoredConfigs.onTakeover(topic, existing))));
   }
 
   /** A leader responds only once it rejects producers, so the result lasts. */

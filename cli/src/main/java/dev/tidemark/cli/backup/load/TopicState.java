@@ -62,6 +62,12 @@ record TopicState(
     return isUnfinished() && hasHadRecords();
   }
 
+  /** Whether that restore has dealt with a config, so that another value is somebody's choice. */
+  boolean hasSettled(String key) {
+    return isPartlyLoaded()
+        || (isUnfinished() && existsAnd(found -> found.explicitKeys().contains(key)));
+  }
+
   boolean takesWrites() {
     return existsAnd(found -> TopicClaims.restoreIdOf(found).isEmpty());
   }
