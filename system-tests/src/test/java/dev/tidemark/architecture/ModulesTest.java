@@ -145,6 +145,15 @@ class ModulesTest {
   }
 
   @Test
+  void onlyThePackageS3UsesTheAwsSdk() {
+    noClasses()
+        .that(not(resideInAPackage("..cli.s3")))
+        .should()
+        .dependOnClassesThat(resideInAPackage("software.amazon.."))
+        .check(moduleOf(Tidemark.class));
+  }
+
+  @Test
   void onlyThePackageFsDeletesOrRenamesFiles() {
     for (Class<?> member : List.of(Version.class, Tidemark.class)) {
       noClasses()

@@ -40,7 +40,8 @@ final class BucketStorage implements Storage {
   private final BucketProgress progress;
   private @Nullable BucketLock lock;
   private @Nullable BucketUploads uploads;
-  private List<Entry> generations = List.of();
+  private volatile List<Entry> generations = List.of();
+  private int startedFrom;
   private boolean hasCommitted;
 
   BucketStorage(Bucket bucket) {
@@ -63,7 +64,8 @@ final class BucketStorage implements Storage {
               .formatted(bucket.url()));
     }
     lock.deleteExpired();
-    progress.load(listGenerations());
+    startedFrom = listGenerations();
+    progress.load(startedFrom);
     uploads.list();
     lock.repeat(progress::save);
   }
@@ -96,7 +98,24 @@ final class BucketStorage implements Storage {
 
   @Override
   public @Nullable InputStream read(String key, long bytes) throws IOException {
-    return store.get(key, 0, bytes);
+    InputStream found = store.get(key, 0, bytes);
+    if (found == null && uploads != null && !hasCommitted) {
+      // It is no damage if a later run has deleted the object.
+      requireNotOvertaken(startedFrom + 1);
+    }
+    return found;
+  }
+
+  private void requireNotOvertaken(int number) throws IOException {
+    if (listGenerations() >= number) {
+      throw overtaken();
+    }
+  }
+
+  private IOException overtaken() {
+    return new IOException(
+        "another backup has added a generation to %s while this one was stalled"
+            .formatted(bucket.url()));
   }
 
   @Override
@@ -128,18 +147,12 @@ final class BucketStorage implements Storage {
   public void commit(Generation generation, byte[] document) throws IOException {
     int number = generation.number();
     String key = Layout.generation(number);
-    var overtaken =
-        new IOException(
-            "another backup has added generation %d to %s while this one was stalled"
-                .formatted(number, bucket.url()));
     requireNonNull(uploads).awaitAll();
-    if (listGenerations() >= number) {
-      throw overtaken;
-    }
+    requireNotOvertaken(number);
     // The object is this run's own if only the response to its first attempt was lost.
     if (!store.putIfAbsent(key, Content.of(document))
         && !Arrays.equals(document, JsonFiles.bytesOf(this, key))) {
-      throw overtaken;
+      throw overtaken();
     }
     progress.committed(number);
     if (listGenerations() > number) {
@@ -147,9 +160,7 @@ final class BucketStorage implements Storage {
       if (!hasAllChunks(generation)) {
         store.delete(key);
       }
-      throw new IOException(
-          "another backup has added later generations to %s while this one was stalled"
-              .formatted(bucket.url()));
+      throw overtaken();
     }
     hasCommitted = true;
   }

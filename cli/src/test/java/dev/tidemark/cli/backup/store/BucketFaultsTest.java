@@ -125,7 +125,7 @@ class BucketFaultsTest {
         Generation late = SmallBackups.copy(successor, 20, List.of());
         SmallBackups.run(frozen, 10);
         assertThatThrownBy(() -> successor.commit(late))
-            .hasMessageContaining("another backup has added generation 3");
+            .hasMessageContaining("another backup has added a generation");
       }
     }
     assertThat(requireIntact()).containsExactly(3);
