@@ -99,6 +99,7 @@ final class StoreOptions {
     return new Bucket(
         S3ObjectStore.open(location, s3.config(env, timeout), env),
         location.toString(),
+        s3.encryptionOptions(),
         Path.of(env.getOrDefault("TMPDIR", System.getProperty("java.io.tmpdir"))),
         Bucket.LOCK_EXPIRY);
   }

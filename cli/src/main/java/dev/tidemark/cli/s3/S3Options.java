@@ -46,7 +46,7 @@ public final class S3Options {
   @Option(
       names = "--s3-encryption",
       paramLabel = "KIND",
-      description = "Has the store encrypt what is written: AES256 or aws:kms.")
+      description = "Has the store encrypt what is written: AES256, aws:kms or none.")
   @Nullable String encryption;
 
   @Option(
@@ -116,10 +116,19 @@ public final class S3Options {
 
   private @Nullable String encryption() throws CommandException {
     String kind = encryption == null && kmsKey != null ? KMS : encryption;
-    if (kind != null && !kind.equals(KMS) && (!kind.equals("AES256") || kmsKey != null)) {
+    if (kind != null && !kind.equals(KMS) && (!kind.matches("AES256|none") || kmsKey != null)) {
       throw CommandException.usage(
-          "--s3-encryption must be AES256 or aws:kms, and only aws:kms takes --s3-kms-key");
+          "--s3-encryption must be none, AES256 or aws:kms, and only aws:kms takes --s3-kms-key");
     }
-    return kind;
+    return "none".equals(kind) ? null : kind;
+  }
+
+  /** The options that ask for encryption: empty if it is turned off, and null if none was given. */
+  public @Nullable String encryptionOptions() throws CommandException {
+    String kind = encryption();
+    if (kind == null) {
+      return encryption == null ? null : "";
+    }
+    return "--s3-encryption " + kind + (kmsKey == null ? "" : " --s3-kms-key " + kmsKey);
   }
 }

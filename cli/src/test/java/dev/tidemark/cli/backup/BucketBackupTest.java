@@ -6,6 +6,8 @@ import dev.tidemark.cli.CommandUnderTest;
 import dev.tidemark.cli.common.ExitCodes;
 import dev.tidemark.cli.s3.SeaweedFs;
 import dev.tidemark.env.ObjectStore;
+import dev.tidemark.testing.FreePorts;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,6 +83,51 @@ class BucketBackupTest extends WithBackedUpCluster {
   }
 
   @Test
+  void encryptionIsNotLostByForgettingItsOption() throws Exception {
+    String backup = "backup --to " + s3.url("encrypted");
+    fill("t", List.of("a"));
+    run(backup + " --s3-encryption AES256").requireSuccess();
+
+    run(backup).requireRejected(ExitCodes.FAILURE, "is written with --s3-encryption AES256");
+
+    run("backup --verify " + s3.url("encrypted")).requireSuccess();
+    run(backup + " --s3-encryption none").requireSuccess();
+    run(backup).requireSuccess();
+  }
+
+  @Test
+  void aDamagedObjectIsFoundAndCopiedAgain() throws Exception {
+    String url = s3.url("damaged");
+    List<String> records = fill("t", List.of("a"));
+    run("backup --to " + url).requireSuccess();
+    damageFirstChunk("damaged");
+    run("backup --verify " + url).requireRejected(ExitCodes.FAILURE, "is damaged", "--no-quick");
+
+    assertThat(run("backup --no-quick --keep 1 --to " + url).requireSuccess().err())
+        .contains("t-0 is copied again");
+    run("restore --topic t --as first --from " + url).requireSuccess();
+    assertThat(cluster.read("first")).isEqualTo(records);
+    cluster.delete("first");
+
+    damageFirstChunk("damaged");
+    cluster.write("t", List.of("b"));
+    run("backup --to " + url).requireRejected(ExitCodes.FAILURE, "checksums", "again");
+    assertThat(run("backup --to " + url).requireSuccess().err()).contains("t-0 is copied again");
+    run("backup --verify " + url).requireSuccess();
+  }
+
+  private static void damageFirstChunk(String prefix) throws Exception {
+    String key =
+        keys(prefix).stream().filter(one -> one.endsWith(".log")).findFirst().orElseThrow();
+    try (ObjectStore store = s3.open(prefix);
+        InputStream in = store.get(key, 0, Long.MAX_VALUE)) {
+      byte[] bytes = in.readAllBytes();
+      bytes[bytes.length - 1] ^= 1;
+      store.put(key, ObjectStore.Content.of(bytes));
+    }
+  }
+
+  @Test
   void mistakesAreNamedAndChangeNothing() throws Exception {
     String backup = "backup --to " + s3.url("mistakes/main");
     fill("t", List.of("a"));
@@ -99,6 +146,12 @@ class BucketBackupTest extends WithBackedUpCluster {
         .requireRejected(ExitCodes.FAILURE, "neither empty nor", "contains main");
     run("backup --list " + s3.url("mistakes/other"))
         .requireRejected(ExitCodes.FAILURE, "no finished online backup");
+    String closed = "http://127.0.0.1:" + FreePorts.take(1).get(0);
+    cluster
+        .attempt(
+            "%s --timeout 1s --s3-endpoint %s --s3-key-file %s"
+                .formatted(backup, closed, s3.keyFile("id", "secret")))
+        .requireRejected(ExitCodes.FAILURE, "at " + closed + ": Connection refused; earlier");
     run("backup --to s3:/backups/main").requireRejected(ExitCodes.USAGE, "s3://BUCKET/PREFIX");
     run("backup --to " + backups).requireRejected(ExitCodes.USAGE, "is for a bucket");
     CommandUnderTest.run(System.in, "backup", "--config", "file", "--to", s3.url("mistakes"))

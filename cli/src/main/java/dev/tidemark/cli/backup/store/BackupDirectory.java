@@ -1,6 +1,5 @@
 package dev.tidemark.cli.backup.store;
 
-import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.tidemark.cli.common.CommandException;
@@ -23,14 +22,16 @@ public final class BackupDirectory implements AutoCloseable {
   private final Storage storage;
   private final NavigableMap<Integer, Entry> files = new TreeMap<>();
   private HistoryPolicy policy = HistoryPolicy.UNKNOWN;
+  private @Nullable String encryption;
   private @Nullable Generation committed;
 
   /** The generation that was read last, since the newest is needed several times. */
   private volatile @Nullable Loaded loaded;
 
-  private record Header(int version, @Nullable HistoryPolicy policy) {}
+  private record Header(int version, @Nullable HistoryPolicy policy, @Nullable String encryption) {}
 
-  private record Written(@JsonUnwrapped Generation generation, HistoryPolicy policy) {}
+  private record Written(
+      @JsonUnwrapped Generation generation, HistoryPolicy policy, @Nullable String encryption) {}
 
   private record Loaded(int number, Header header, Generation generation) {}
 
@@ -65,6 +66,7 @@ public final class BackupDirectory implements AutoCloseable {
         directory -> {
           storage.openForWriting();
           directory.choosePolicy(given);
+          directory.chooseEncryption(bucket.encryption());
         });
   }
 
@@ -114,17 +116,36 @@ public final class BackupDirectory implements AutoCloseable {
   }
 
   private HistoryPolicy rememberedPolicy() throws IOException, CommandException {
+    Loaded newest = newestIntact();
+    if (newest == null) {
+      return HistoryPolicy.UNKNOWN;
+    }
+    return newest.header.policy != null
+        ? newest.header.policy
+        : HistoryPolicy.evidentIn(newest.generation, files.keySet());
+  }
+
+  /** A run without the option would also upload earlier records again, unencrypted. */
+  private void chooseEncryption(@Nullable String given) throws IOException, CommandException {
+    Loaded newest = newestIntact();
+    String last = newest == null ? null : newest.header.encryption;
+    if (given == null && last != null && !last.isEmpty()) {
+      throw CommandException.failed(
+          "%s is written with %s; pass that again, or --s3-encryption none"
+              .formatted(location(), last));
+    }
+    encryption = given;
+  }
+
+  private @Nullable Loaded newestIntact() throws IOException, CommandException {
     for (int number : numbers()) {
       try {
-        Loaded newest = load(number);
-        return newest.header.policy != null
-            ? newest.header.policy
-            : HistoryPolicy.evidentIn(newest.generation, files.keySet());
+        return load(number);
       } catch (DamagedFileException e) {
         // The run reports it when it looks for the previous generation.
       }
     }
-    return HistoryPolicy.UNKNOWN;
+    return null;
   }
 
   /** The target, as a command would name it. */
@@ -183,7 +204,7 @@ public final class BackupDirectory implements AutoCloseable {
   /** Makes a generation visible, and records the policy with it. Its chunks must be finished. */
   public void commit(Generation generation) throws IOException {
     String key = Layout.generation(generation.number());
-    byte[] document = JsonFiles.encode(new Written(generation, policy));
+    byte[] document = JsonFiles.encode(new Written(generation, policy, encryption));
     loaded = null;
     storage.commit(generation, document);
     if (!Arrays.equals(JsonFiles.bytesOf(storage, key), document)) {
@@ -222,9 +243,10 @@ public final class BackupDirectory implements AutoCloseable {
     for (var file : files.entrySet()) {
       int number = file.getKey();
       try {
-        if (!index.has(number)) {
-          boolean isOwn = committed != null && committed.number() == number;
-          index.add(file.getValue(), isOwn ? requireNonNull(committed) : read(number));
+        if (committed != null && committed.number() == number) {
+          index.add(file.getValue(), committed);
+        } else if (!index.has(number)) {
+          index.add(file.getValue(), read(number));
         }
       } catch (DamagedFileException e) {
         // It cannot be restored, so it needs no files.

@@ -51,7 +51,7 @@ final class MemoryBucket {
   }
 
   Bucket client(Duration lockExpiry, Hook hook) {
-    return new Bucket(new Client(hook), "s3://memory", spool, lockExpiry);
+    return new Bucket(new Client(hook), "s3://memory", null, spool, lockExpiry);
   }
 
   private final class Client implements ObjectStore {
