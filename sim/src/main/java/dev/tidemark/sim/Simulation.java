@@ -204,6 +204,12 @@ public final class Simulation {
     return parameters.syncs();
   }
 
+  /** Whether the seed has drawn a backup. */
+  public boolean hasCuts() {
+    // With this name, no seed draws one that the planted bugs of other features have recorded.
+    return cluster.randomness("backups-964").chance(PERCENT_CUTS);
+  }
+
   /** Whether the seed has drawn a second cluster. */
   public boolean hasLink() {
     return cluster.randomness("link").chance(PERCENT_LINKED);
@@ -456,9 +462,8 @@ public final class Simulation {
     bystanders.forEach(
         one -> service.require("a write of " + one.name(), one::writes, one::partitions));
     List<RoutingClient> routing = startRoutingClients(service);
-    // With this name, no seed that a planted bug has recorded without cuts draws them.
     CutClient cuts =
-        coverage.addIf(Feature.CUTS, cluster.randomness("backups-964").chance(PERCENT_CUTS))
+        coverage.addIf(Feature.CUTS, hasCuts())
             ? new CutClient(cluster, TOPIC, checks.cuts())
             : null;
     FaultMix faults = runFaults(load);

@@ -49,6 +49,7 @@ final class SeedSearch {
   private static boolean isWorthRunning(Simulation simulation, String topic) {
     return switch (topic) {
       case "transactions.txt" -> simulation.hasTransactions();
+      case "cuts.txt" -> simulation.hasCuts() && simulation.hasTransactions();
       case "share.txt" -> simulation.hasShareGroups();
       default -> true;
     };
