@@ -3,6 +3,9 @@ package dev.tidemark.env;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -16,12 +19,35 @@ public interface ObjectStore extends AutoCloseable {
   /** An object. {@code modifiedMs} is by the store's clock, and may be rounded to seconds. */
   record Entry(String key, long bytes, long modifiedMs) {}
 
-  /** The bytes of an object, which a write may read several times. */
-  interface Content {
+  /** Yields the same bytes each time, since a write may need several attempts. */
+  interface Source {
     InputStream open() throws IOException;
+  }
 
-    static Content of(byte[] bytes) {
-      return () -> new ByteArrayInputStream(bytes);
+  /**
+   * What is written. The store rejects it unless it matches the digest, so a digest that is taken
+   * before the bytes go to a temporary file also reveals damage there.
+   *
+   * @param md5 in Base64
+   */
+  record Content(Source source, long bytes, String md5) {
+    public static Content of(byte[] bytes) {
+      MessageDigest digest = newDigest();
+      digest.update(bytes);
+      return of(() -> new ByteArrayInputStream(bytes), bytes.length, digest);
+    }
+
+    /** Completes a {@link #newDigest} that has seen all the bytes. */
+    public static Content of(Source source, long bytes, MessageDigest digest) {
+      return new Content(source, bytes, Base64.getEncoder().encodeToString(digest.digest()));
+    }
+
+    public static MessageDigest newDigest() {
+      try {
+        return MessageDigest.getInstance("MD5");
+      } catch (NoSuchAlgorithmException e) {
+        throw new IllegalStateException("this JVM has no MD5, which uploads need", e);
+      }
     }
   }
 
@@ -34,7 +60,7 @@ public interface ObjectStore extends AutoCloseable {
     }
   }
 
-  /** Creates or replaces an object. The store checks a digest of what it has received. */
+  /** Creates or replaces an object. */
   void put(String key, Content content) throws IOException;
 
   /**

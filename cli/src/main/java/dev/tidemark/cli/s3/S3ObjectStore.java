@@ -7,12 +7,10 @@ import dev.tidemark.env.ObjectStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Predicate;
@@ -42,7 +40,6 @@ import software.amazon.awssdk.utils.ThreadFactoryBuilder;
 public final class S3ObjectStore implements ObjectStore {
   private static final int PRECONDITION_FAILED = 412;
   private static final int RANGE_NOT_SATISFIABLE = 416;
-  private static final int BUFFER_BYTES = 64 << 10;
 
   /** At this rate, even an upload that was given up releases its thread. */
   private static final long MIN_BYTES_PER_SECOND = 20_000;
@@ -61,6 +58,7 @@ public final class S3ObjectStore implements ObjectStore {
     client =
         SdkClients.configure(S3Client.builder(), config, config.endpoint())
             .credentialsProvider(credentials)
+            .putAuthScheme(new HeaderSigning())
             .forcePathStyle(config.endpoint() != null)
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
@@ -98,66 +96,45 @@ public final class S3ObjectStore implements ObjectStore {
 
   private boolean put(String key, Content content, @Nullable String ifNoneMatch)
       throws IOException {
-    MessageDigest md5 = md5();
-    long bytes = digest(content, md5);
+    long bytes = content.bytes();
     Duration silence = S3Requests.maxSilence(config.timeout());
     Duration limit = silence.multipliedBy(2).plusSeconds(bytes / MIN_BYTES_PER_SECOND);
     PutObjectRequest request =
         PutObjectRequest.builder()
             .bucket(location.bucket())
             .key(location.prefix() + key)
-            .contentMD5(Base64.getEncoder().encodeToString(md5.digest()))
+            .contentMD5(content.md5())
             .ifNoneMatch(ifNoneMatch)
             .serverSideEncryption(config.encryption())
             .ssekmsKeyId(config.kmsKey())
             .overrideConfiguration(one -> one.apiCallAttemptTimeout(limit))
             .build();
-    PutObjectResponse response =
-        requests.<@Nullable PutObjectResponse>call(
+    Optional<PutObjectResponse> response =
+        requests.call(
             Kind.PUT,
             key,
             () -> {
-              WatchedUpload upload = new WatchedUpload(content);
+              WatchedUpload upload = new WatchedUpload(content.source());
               var body =
                   RequestBody.fromContentProvider(upload::open, bytes, "application/octet-stream");
               try {
-                return upload.run(senders, silence, () -> client.putObject(request, body));
+                return Optional.of(
+                    upload.run(senders, silence, () -> client.putObject(request, body)));
               } catch (S3Exception e) {
                 if (e.statusCode() == PRECONDITION_FAILED && ifNoneMatch != null) {
-                  return null;
+                  return Optional.empty();
                 }
                 throw e;
               }
             });
-    if (response != null
+    if (response.isPresent()
         && config.encryption() != null
-        && !config.encryption().equals(response.serverSideEncryptionAsString())) {
+        && !config.encryption().equals(response.get().serverSideEncryptionAsString())) {
       delete(key);
       throw new IOException(
           "the store of %s ignores --s3-encryption %s".formatted(location, config.encryption()));
     }
-    return response != null;
-  }
-
-  private static MessageDigest md5() {
-    try {
-      return MessageDigest.getInstance("MD5");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this JVM has no MD5, which uploads need", e);
-    }
-  }
-
-  /** Returns the content's size. */
-  private static long digest(Content content, MessageDigest digest) throws IOException {
-    long bytes = 0;
-    byte[] buffer = new byte[BUFFER_BYTES];
-    try (InputStream in = content.open()) {
-      for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-        digest.update(buffer, 0, count);
-        bytes += count;
-      }
-    }
-    return bytes;
+    return response.isPresent();
   }
 
   @Override

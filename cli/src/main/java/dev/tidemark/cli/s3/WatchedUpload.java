@@ -19,11 +19,11 @@ import java.util.concurrent.TimeoutException;
  * writes, and a limit on the whole request would also end a slow upload that is healthy.
  */
 final class WatchedUpload {
-  private final ObjectStore.Content content;
+  private final ObjectStore.Source content;
   private volatile long movedNs = System.nanoTime();
   private volatile boolean isAbandoned;
 
-  WatchedUpload(ObjectStore.Content content) {
+  WatchedUpload(ObjectStore.Source content) {
     this.content = content;
   }
 

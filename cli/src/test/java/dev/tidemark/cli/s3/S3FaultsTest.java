@@ -64,6 +64,9 @@ class S3FaultsTest {
     }
     assertThat(server.requests.get(2).getFirst("Content-MD5"))
         .isEqualTo("kAFQmDzST7DWlj99KOF/cg==");
+    assertThat(server.requests.get(2).getFirst("Authorization")).contains("content-md5;");
+    assertThat(server.requests.get(2).getFirst("X-Amz-Content-Sha256"))
+        .isEqualTo("UNSIGNED-PAYLOAD");
     assertThat(server.requests.get(2).keySet())
         .noneMatch(name -> name.matches("(?i).*(checksum|trailer|-encoding|expect).*"));
   }

@@ -2,6 +2,7 @@ package dev.tidemark.cli.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.ObjectStore;
 import dev.tidemark.env.ObjectStore.Content;
@@ -85,6 +86,17 @@ class S3ObjectStoreTest {
       assertThat(keys).doesNotHaveDuplicates().hasSize(1_050);
     } finally {
       threads.shutdownNow();
+    }
+  }
+
+  @Test
+  void contentThatDiffersFromItsDigestIsRejected() throws Exception {
+    Content changed = new Content(Content.of(new byte[6]).source(), 6, TEXT.md5());
+    S3Config config = SeaweedFs.config(s3.endpoint(), Duration.ZERO);
+    try (ObjectStore store =
+        S3ObjectStore.open(S3Location.parse(s3.url("digest")), config, s3.environment())) {
+      assertThatThrownBy(() -> store.put("key", changed)).hasMessageContaining("BadDigest");
+      assertThat(read(store, 0, 1)).isNull();
     }
   }
 

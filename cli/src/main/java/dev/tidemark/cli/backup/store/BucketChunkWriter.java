@@ -112,7 +112,7 @@ final class BucketChunkWriter implements ChunkWriter {
       replaced.clear();
     }
     Chunk chunk = draft.sum.build();
-    var upload = uploads.start(files.keyOf(chunk), draft.piece, chunk);
+    var upload = uploads.start(files.keyOf(chunk), draft.piece);
     draft = null;
     chunks.add(chunk);
     List<Chunk> reached = List.copyOf(chunks);
@@ -145,7 +145,9 @@ final class BucketChunkWriter implements ChunkWriter {
         throw e;
       }
     }
-    merged.addAll(BucketUploads.readerOf(last.piece, last.sum.build()));
+    Chunk own = last.sum.build();
+    String name = "the temporary copy of " + files;
+    merged.addAll(new ChunkReader(name, last.piece.read(), own.start(), own));
     last.piece.discard();
     return merged;
   }

@@ -60,24 +60,19 @@ final class BucketUploads implements Closeable {
     return spool.bytes() - uploadingBytes.get() > MAX_WAITING_BYTES;
   }
 
-  static ChunkReader readerOf(Spool.Piece piece, Chunk chunk) {
-    return new ChunkReader(
-        "the temporary copy of " + chunk.file(), piece.read(), chunk.start(), chunk);
-  }
-
-  /** Checks the piece against the chunk's checksums, uploads it and discards it. */
-  CompletableFuture<?> start(String key, Spool.Piece piece, Chunk chunk) throws IOException {
-    uploadingBytes.addAndGet(chunk.bytes());
+  /** Uploads the piece, and discards it. */
+  CompletableFuture<?> start(String key, Spool.Piece piece) throws IOException {
+    ObjectStore.Content content = piece.finish();
+    uploadingBytes.addAndGet(content.bytes());
     return tasks.submit(
-        chunk.bytes(),
+        content.bytes(),
         () -> {
-          try (ChunkReader reader = readerOf(piece, chunk)) {
-            reader.verify();
-            store.put(key, piece::read);
-            sizes.put(key, chunk.bytes());
+          try {
+            store.put(key, content);
+            sizes.put(key, content.bytes());
           } finally {
             piece.discard();
-            uploadingBytes.addAndGet(-chunk.bytes());
+            uploadingBytes.addAndGet(-content.bytes());
           }
         });
   }

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
  * One thread at a time may use it.
  */
 public interface ChunkWriter extends AutoCloseable {
-  /** Appends one or more batches. */
+  /** Appends one or more batches, whose CRCs the caller has checked. */
   void append(List<ByteBuffer> batches) throws IOException;
 
   /**

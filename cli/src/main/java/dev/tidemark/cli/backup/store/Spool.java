@@ -1,7 +1,9 @@
 package dev.tidemark.cli.backup.store;
 
+import dev.tidemark.env.ObjectStore.Content;
 import dev.tidemark.server.fs.FileOperationException;
 import dev.tidemark.server.fs.WindowsFiles;
+import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,6 +11,7 @@ import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.UUID;
@@ -87,6 +90,7 @@ final class Spool implements Closeable {
 
   /** The bytes of one chunk. It has no buffer, and {@link #discard} frees its blocks. */
   final class Piece extends OutputStream {
+    private final MessageDigest digest = Content.newDigest();
     private int[] blocks = new int[1];
     private int blockCount;
     private long size;
@@ -98,6 +102,7 @@ final class Spool implements Closeable {
 
     @Override
     public void write(byte[] source, int offset, int length) throws IOException {
+      digest.update(source, offset, length);
       for (int done = 0; done < length; ) {
         if (size == (long) blockCount * BLOCK_BYTES) {
           blocks = blockCount < blocks.length ? blocks : Arrays.copyOf(blocks, 2 * blockCount);
@@ -117,6 +122,12 @@ final class Spool implements Closeable {
 
     private static int withinBlock(long position, long length) {
       return (int) Math.min(length, BLOCK_BYTES - position % BLOCK_BYTES);
+    }
+
+    /** Ends the writing. */
+    Content finish() {
+      // The SDK reads a few kilobytes at a time.
+      return Content.of(() -> new BufferedInputStream(read(), BLOCK_BYTES), size, digest);
     }
 
     InputStream read() {

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.env.ObjectStore;
 import dev.tidemark.testing.Await;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -138,7 +138,7 @@ class BucketFaultsTest {
       Bucket second =
           bucket.client(
               Duration.ofSeconds(1),
-              request -> bucket.client().store().put(lock, () -> InputStream.nullInputStream()));
+              request -> bucket.client().store().put(lock, ObjectStore.Content.of(new byte[1])));
       assertThatThrownBy(() -> backUp(second)).hasMessageContaining("another backup is writing");
       SmallBackups.run(first, 10);
     }

@@ -1,5 +1,7 @@
 package dev.tidemark.cli.backup.store;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.tidemark.env.ObjectStore;
 import dev.tidemark.env.ObjectStore.Content;
 import dev.tidemark.env.ObjectStore.Entry;
@@ -26,6 +28,7 @@ final class MemoryBucket {
     void before(String request) throws IOException;
   }
 
+  @SuppressWarnings("ArrayRecordComponent") // tests damage the bytes in place
   record Stored(byte[] bytes, long modifiedMs) {}
 
   final NavigableMap<String, Stored> objects = new ConcurrentSkipListMap<>();
@@ -62,7 +65,8 @@ final class MemoryBucket {
     }
 
     private Stored receive(String key, Content content) throws IOException {
-      byte[] bytes = content.open().readAllBytes();
+      byte[] bytes = content.source().open().readAllBytes();
+      assertThat(Content.of(bytes).md5()).isEqualTo(content.md5());
       hook.before("PUT " + key);
       uploadedBytes.addAndGet(key.startsWith(Layout.DATA) ? bytes.length : 0);
       return new Stored(bytes, nowMs.incrementAndGet());
