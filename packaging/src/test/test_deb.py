@@ -52,6 +52,7 @@ class DebTest(NodeTest):
         listing = "tidemark backup --list /var/backups/tidemark"
         self.assertIn("tides", machine.run(listing, "tidemark:tidemark"))
         self.assertIn("The last complete backup is", machine.run("tidemark doctor"))
+        machine.path("/usr/sbin/policy-rc.d").unlink(missing_ok=True)
         machine.run("dpkg --purge tidemark")
         stopped = machine.path("/run/tidemark-backup.stopped").read_text()
         self.assertIn("tidemark-backup.timer", stopped)

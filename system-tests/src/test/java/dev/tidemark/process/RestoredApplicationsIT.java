@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.cli.CommandUnderTest;
 import dev.tidemark.cli.s3.SeaweedFs;
+import dev.tidemark.env.ObjectStore;
 import dev.tidemark.testing.Await;
 import dev.tidemark.testing.Ran;
 import dev.tidemark.transactions.CountingStreams;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -45,6 +48,7 @@ class RestoredApplicationsIT {
   private static final int BACKUPS = Integer.getInteger("tidemark.backups", 10);
   private static final int PARTITIONS = 3;
   private static final int MAX_TRIES = 3;
+  private static final String PREFIX = "applications";
   private static final String LINES = "lines";
   private static final String EVENTS = "events";
   private static final String COUNTS = "counts";
@@ -86,7 +90,7 @@ class RestoredApplicationsIT {
   @BeforeEach
   void startBucket() throws Exception {
     bucket = SeaweedFs.start(dir.resolve("bucket"));
-    target = bucket.url("applications");
+    target = bucket.url(PREFIX);
   }
 
   @AfterEach
@@ -180,23 +184,43 @@ class RestoredApplicationsIT {
   }
 
   /**
-   * The kill comes after a number of lines that differs from round to round, so that it meets
-   * different phases of the run. The node returns while the run goes on.
+   * The kill comes once the run has locked the bucket, and a few more lines later in each round, so
+   * that it meets different phases of the run. The node returns while the run goes on.
    */
   private void backUpAndKill(NodeCluster cluster, int round) throws Exception {
     String topic = VICTIMS.get(round % VICTIMS.size());
     NodeUnderTest victim = cluster.node(cluster.describe(topic).partitions().get(0).leader().id());
-    long killAtLines = lineCount() + 25L * round;
+    AtomicBoolean hasEnded = new AtomicBoolean();
     Callable<Boolean> kill =
         () -> {
+          try (ObjectStore objects = bucket.open(PREFIX)) {
+            Await.until("the backup's lock", () -> hasEnded.get() || isLocked(objects));
+          }
+          long killAtLines = lineCount() + 8L * round;
           Await.until("the time for a kill", () -> lineCount() >= killAtLines);
-          System.out.printf("Killing node %d, which leads %s-0.%n", victim.id(), topic);
+          System.out.printf(
+              "Killing node %d, which leads %s-0, %s the backup.%n",
+              victim.id(), topic, hasEnded.get() ? "after" : "during");
           victim.kill();
           cluster.startNodes(List.of(victim));
           return true;
         };
-    Together.call(List.of(kill, () -> backUp(cluster)));
+    Callable<Boolean> backup =
+        () -> {
+          try {
+            return backUp(cluster);
+          } finally {
+            hasEnded.set(true);
+          }
+        };
+    Together.call(List.of(kill, backup));
     cluster.awaitAllInSync();
+  }
+
+  private static boolean isLocked(ObjectStore objects) throws IOException {
+    List<ObjectStore.Entry> locks = new ArrayList<>();
+    objects.list("locks/", locks::add);
+    return !locks.isEmpty();
   }
 
   private long lineCount() throws Exception {
@@ -228,11 +252,11 @@ class RestoredApplicationsIT {
             .as("restored events")
             .isGreaterThanOrEqualTo(eventsBefore);
         List<String> lastKeys = writeLastEvents(servers);
-        CountingStreams streams = count(cluster);
-        FileSource connect = new FileSource(servers);
-        try (streams;
-            connect) {
-          requireAllLines(generation, lines);
+        try (CountingStreams streams = count(cluster)) {
+          FileSource connect = new FileSource(servers);
+          try (connect) {
+            requireAllLines(generation, lines);
+          }
           requireExactCounts(generation, events, counts, lastKeys);
           streams.requireRunning();
         }
