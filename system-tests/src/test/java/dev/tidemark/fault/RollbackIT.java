@@ -153,8 +153,7 @@ class RollbackIT {
     cluster.awaitMetadata();
     // The last release keeps the record of a backup, but hides the values of configs it lacks.
     return QUERIES.stream()
-        .map(line -> command(line).out().replaceAll("(tidemark\\.backup\\.\\S+).*", "$1"))
-        .map(text -> text.replaceAll(" +", " "))
+        .map(line -> command(line).out().replaceAll("(tidemark\\.backup\\.[a-z.]+)=\\S+", "$1"))
         .toList();
   }
 
