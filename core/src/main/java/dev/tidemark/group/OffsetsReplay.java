@@ -20,15 +20,22 @@ import org.jspecify.annotations.Nullable;
  * committed offsets.
  */
 public final class OffsetsReplay {
-  private final Map<OffsetCommitKey, Commit> committed = new LinkedHashMap<>();
-  private final Map<Long, Map<OffsetCommitKey, Commit>> pendingByProducer = new HashMap<>();
+  private final Map<Key, Commit> committed = new LinkedHashMap<>();
+  private final Map<Long, Map<Key, Commit>> pendingByProducer = new HashMap<>();
   private final BatchHeader header = new BatchHeader();
 
+  // A cluster may have a million offsets, but has few names and ids.
+  private final Map<String, String> names = new HashMap<>();
+  private final Map<Uuid, Uuid> topicIds = new HashMap<>();
+
+  /** A group's partition. */
+  public record Key(String group, String topic, int partition) {}
+
   /** A committed offset, and the offset of its own record. */
-  public record Commit(OffsetCommitKey key, OffsetCommitValue value, long recordOffset) {
+  public record Commit(Key key, Uuid topicId, long offset, String metadata, long recordOffset) {
     /** Release 0.1.0 stored no topic id. */
-    public boolean isFor(Uuid topicId) {
-      return value.topicId().equals(topicId) || value.topicId().equals(Uuid.ZERO_UUID);
+    public boolean isFor(Uuid id) {
+      return topicId.equals(id) || topicId.equals(Uuid.ZERO_UUID);
     }
   }
 
@@ -41,8 +48,7 @@ public final class OffsetsReplay {
       return;
     }
     BatchRecords.EndMarker marker = BatchRecords.endMarker(batch, 0);
-    Map<OffsetCommitKey, Commit> ended =
-        marker == null ? null : pendingByProducer.remove(header.producerId());
+    Map<Key, Commit> ended = marker == null ? null : pendingByProducer.remove(header.producerId());
     if (marker != null && marker.commit() && ended != null) {
       commit(ended, committed);
     }
@@ -52,15 +58,19 @@ public final class OffsetsReplay {
     if (keyBytes == null || keyBytes.getShort() != CoordinatorRecordType.OFFSET_COMMIT.id()) {
       return;
     }
-    OffsetCommitKey key = new OffsetCommitKey(new ByteBufferAccessor(keyBytes), (short) 0);
+    var stored = new OffsetCommitKey(new ByteBufferAccessor(keyBytes), (short) 0);
+    Key key =
+        new Key(shared(names, stored.group()), shared(names, stored.topic()), stored.partition());
     if (value == null) {
       committed.remove(key);
       pendingByProducer.values().forEach(pending -> pending.remove(key));
       return;
     }
     short version = value.getShort();
+    var read = new OffsetCommitValue(new ByteBufferAccessor(value), version);
+    String metadata = read.metadata().isEmpty() ? "" : read.metadata();
     Commit commit =
-        new Commit(key, new OffsetCommitValue(new ByteBufferAccessor(value), version), offset);
+        new Commit(key, shared(topicIds, read.topicId()), read.offset(), metadata, offset);
     if (header.isTransactional()) {
       pendingByProducer
           .computeIfAbsent(header.producerId(), any -> new LinkedHashMap<>())
@@ -70,9 +80,12 @@ public final class OffsetsReplay {
     }
   }
 
+  private static <T> T shared(Map<T, T> known, T value) {
+    return known.computeIfAbsent(value, any -> value);
+  }
+
   /** As in the coordinator, a transaction does not replace a commit that was appended later. */
-  private static void commit(
-      Map<OffsetCommitKey, Commit> pending, Map<OffsetCommitKey, Commit> into) {
+  private static void commit(Map<Key, Commit> pending, Map<Key, Commit> into) {
     pending.forEach(
         (key, commit) ->
             into.merge(
@@ -81,7 +94,7 @@ public final class OffsetsReplay {
 
   /** The offsets so far, with those of the open transactions of these producers. */
   public Collection<Commit> offsets(List<Long> committedProducers) {
-    Map<OffsetCommitKey, Commit> all = new LinkedHashMap<>(committed);
+    Map<Key, Commit> all = new LinkedHashMap<>(committed);
     committedProducers.forEach(id -> commit(pendingByProducer.getOrDefault(id, Map.of()), all));
     return all.values();
   }

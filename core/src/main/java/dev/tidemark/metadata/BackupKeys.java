@@ -1,5 +1,7 @@
 package dev.tidemark.metadata;
 
+import static java.util.Objects.requireNonNull;
+
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -73,7 +75,7 @@ public final class BackupKeys {
     MetadataImage image = delta.image();
     Map<String, String> before = new TreeMap<>(image.configs().configMapForResource(changed));
     Map<String, String> after =
-        new TreeMap<>(delta.configsDelta().changes().get(changed).apply().data());
+        new TreeMap<>(requireNonNull(delta.configsDelta().changes().get(changed)).apply().data());
     if (before.equals(after)) {
       return false;
     }

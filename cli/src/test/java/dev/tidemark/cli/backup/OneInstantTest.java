@@ -122,10 +122,11 @@ class OneInstantTest extends WithBackedUpCluster {
   }
 
   @Test
-  void theOffsetsOfAnOpenTransactionAndOfADeletedGroupAreLeftOut() throws Exception {
+  void theOffsetsOfAnOpenTransactionOfADeletedGroupAndOfALinkAreLeftOut() throws Exception {
     fill("t", List.of("a", "b", "c"));
     cluster.commit("app", "t", 1);
     cluster.commit("gone", "t", 1);
+    cluster.commit("__tidemark-link-east", "t", 1);
     cluster.admin.deleteConsumerGroups(List.of("gone")).all().get();
     try (var producer = cluster.producer(Map.of("transactional.id", "id"));
         var consumer = cluster.consumer(Map.of("group.id", "app"))) {
@@ -141,6 +142,7 @@ class OneInstantTest extends WithBackedUpCluster {
     restore("").requireSuccess();
     assertThat(cluster.committed("app", "t")).isEqualTo(new OffsetAndMetadata(1, "note"));
     assertThat(cluster.committed("gone", "t")).isNull();
+    assertThat(cluster.committed("__tidemark-link-east", "t")).isNull();
   }
 
   @Test
@@ -172,6 +174,18 @@ class OneInstantTest extends WithBackedUpCluster {
     assertThat(restore("").requireSuccess().err()).contains("not one instant");
     assertThat(cluster.read("t")).singleElement().asString().endsWith("plain");
     assertThat(cluster.committed("app", "t").offset()).isOne();
+  }
+
+  @Test
+  void aBackupDuringAWholeRestoreIsIncompleteButAnAbandonedCopySpoilsNone() throws Exception {
+    cluster.create("copy", 1, Map.of("tidemark.restore", "generation-1.topic"));
+    backup("").requireSuccess();
+
+    cluster.create("orders", 1, Map.of("tidemark.restore", "generation-1.cluster"));
+
+    CommandUnderTest second = backup("");
+    assertThat(second.exitCode()).isEqualTo(ExitCodes.FAILURE);
+    assertThat(second.err()).contains("only an earlier copy, or none, of orders;");
   }
 
   @Test

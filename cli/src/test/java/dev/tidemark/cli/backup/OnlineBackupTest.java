@@ -133,6 +133,7 @@ class OnlineBackupTest extends WithBackedUpCluster {
     start(3, Map.of("broker.session.timeout.ms", "3000", "broker.heartbeat.interval.ms", "300"));
     cluster.create(new NewTopic("single", Map.of(0, List.of(3))));
     cluster.write("single", List.of("a"));
+    cluster.commit("billing", "single", 1);
     cluster.create(new NewTopic("t", Map.of(0, List.of(3, 2, 1))));
     cluster.write("t", LARGE);
     var running = background.submit(() -> backup("--rate 1MB --timeout 10s"));
@@ -151,6 +152,8 @@ class OnlineBackupTest extends WithBackedUpCluster {
     assertThat(partial.err()).contains("only an earlier copy, or none, of single;");
     restore("--topic single --as rescued").requireSuccess();
     assertThat(cluster.read("rescued")).hasSize(1);
+    restore("--topic single --as rescued --group billing").requireSuccess();
+    assertThat(cluster.committed("billing", "rescued").offset()).isOne();
   }
 
   @Test

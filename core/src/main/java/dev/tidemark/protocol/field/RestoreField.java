@@ -22,7 +22,14 @@ public final class RestoreField {
   /** The Produce version to send, which names topics. */
   public static final short VERSION = 12;
 
+  /** Ends the id of a restore of a whole cluster. */
+  public static final String CLUSTER_SCOPE = ".cluster";
+
   private RestoreField() {}
+
+  public static boolean isOfCluster(String restoreId) {
+    return restoreId.endsWith(CLUSTER_SCOPE);
+  }
 
   /** Without batches, the request only asks for the log end offset. */
   public static ProduceRequestData request(

@@ -54,6 +54,11 @@ public record GroupOffsets(AdminPool clients, String side) {
     return list(pattern, false);
   }
 
+  /** Whether a link keeps its own state in the group, which no copy of a cluster may have. */
+  public static boolean belongsToLink(String group) {
+    return group.startsWith(OffsetLedger.PREFIX);
+  }
+
   private List<String> list(String pattern, boolean areShareGroups)
       throws IOException, InterruptedException {
     if (pattern.isEmpty()) {
@@ -62,7 +67,7 @@ public record GroupOffsets(AdminPool clients, String side) {
     return await("list the groups of " + side, admin().listGroups().all()).stream()
         .filter(group -> group.type().equals(Optional.of(GroupType.SHARE)) == areShareGroups)
         .map(GroupListing::groupId)
-        .filter(group -> !group.startsWith(OffsetLedger.PREFIX))
+        .filter(group -> !belongsToLink(group))
         .filter(LinkConfig.compile(pattern))
         .distinct()
         .sorted()

@@ -119,7 +119,7 @@ final class RestoredTransactions {
                     .offsets(producersIn(Topic.GROUP_METADATA_TOPIC_NAME, one.getKey()))
                     .stream())
         .filter(commit -> commit.key().group().startsWith(TransactionHistory.COPYING_GROUP))
-        .mapToLong(commit -> commit.value().offset())
+        .mapToLong(commit -> commit.offset())
         .findAny()
         .orElse(0);
   }

@@ -19,7 +19,7 @@ import org.apache.kafka.common.config.ConfigResource;
  *     the restore that has claimed the topic. Release 0.3.0 added no scope.
  */
 public record RestoredTopic(SavedTopic saved, String name, String restoreId) {
-  private static final String CLUSTER_SCOPE = ".cluster";
+  private static final String CLUSTER_SCOPE = RestoreField.CLUSTER_SCOPE;
   private static final String TOPIC_SCOPE = ".topic";
 
   static RestoredTopic withCluster(SavedTopic saved) {

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.InvalidTopicException;
@@ -52,7 +54,7 @@ final class ClusterCopy implements AutoCloseable {
   private final SortedMap<String, CopiedTopic> replayed = new TreeMap<>();
   private final SortedMap<String, TopicFacts> restoring = new TreeMap<>();
   private final Set<String> failed = ConcurrentHashMap.newKeySet();
-  private final List<TopicCopy> opened = new ArrayList<>();
+  private final Set<String> unavailable = ConcurrentHashMap.newKeySet();
   private @Nullable Progress progress;
 
   /** The work of a pass on one partition. */
@@ -79,13 +81,20 @@ final class ClusterCopy implements AutoCloseable {
     for (TopicCopy copy : List.copyOf(topics.values())) {
       TopicFacts now = current.get(copy.topic().name());
       if (now == null || !now.id().equals(copy.topic().id()) || isRestoring(now)) {
-        topics.remove(copy.topic().name());
-        failed.remove(copy.topic().name());
-        copy.close();
+        remove(copy.topic().name());
       }
     }
     restoring.clear();
     current.values().forEach(this::add);
+  }
+
+  /** Forgets a topic that was deleted. */
+  void remove(String name) throws IOException {
+    TopicCopy removed = topics.remove(name);
+    failed.remove(name);
+    if (removed != null) {
+      removed.close();
+    }
   }
 
   /** Adds a topic, or takes its newer description. */
@@ -94,9 +103,8 @@ final class ClusterCopy implements AutoCloseable {
     if (isRestoring(topic)) {
       restoring.put(topic.name(), topic);
     } else if (known == null) {
-      TopicCopy copy = new TopicCopy(directory, topic, previousById.get(topic.id().toString()));
-      topics.put(topic.name(), copy);
-      opened.add(copy);
+      topics.put(
+          topic.name(), new TopicCopy(directory, topic, previousById.get(topic.id().toString())));
     } else if (known.topic().id().equals(topic.id())) {
       known.update(topic);
     }
@@ -135,6 +143,13 @@ final class ClusterCopy implements AutoCloseable {
 
   Collection<TopicFacts> restoring() {
     return restoring.values();
+  }
+
+  /** The ids of the topics to save by name, even of those that have failed. */
+  Map<String, Uuid> topicIds() {
+    Map<String, Uuid> ids = new HashMap<>();
+    topics.forEach((name, copy) -> ids.put(name, copy.topic().id()));
+    return ids;
   }
 
   /** The topics to save, without those that have failed. */
@@ -214,12 +229,13 @@ final class ClusterCopy implements AutoCloseable {
     }
     pass(
         ranges,
+        isLast,
         (id, copy, source, rate) ->
             copy.catchUp(source, requireNonNull(ranges.get(id)), isLast, rate));
   }
 
-  /** Runs the step on each partition that has a range. */
-  void pass(Map<TopicPartition, LogRanges.Range> ranges, Step step)
+  /** Runs the step on each partition that has a range. In the last pass, little is left of each. */
+  void pass(Map<TopicPartition, LogRanges.Range> ranges, boolean isLast, Step step)
       throws IOException, ClusterException, InterruptedException {
     List<ClusterAccess.Task> tasks = new ArrayList<>();
     for (CopiedTopic topic : inOrder()) {
@@ -230,14 +246,15 @@ final class ClusterCopy implements AutoCloseable {
         }
       }
     }
-    runAll(tasks);
+    if (isLast) {
+      cluster.runShort(tasks, maxMessageBytes());
+    } else {
+      cluster.runAll(tasks, maxMessageBytes());
+    }
   }
 
-  private void runAll(List<ClusterAccess.Task> tasks)
-      throws IOException, ClusterException, InterruptedException {
-    cluster.runAll(
-        tasks,
-        topics.values().stream().map(one -> one.config(TopicConfig.MAX_MESSAGE_BYTES_CONFIG)));
+  private Stream<String> maxMessageBytes() {
+    return topics.values().stream().map(one -> one.config(TopicConfig.MAX_MESSAGE_BYTES_CONFIG));
   }
 
   private void run(
@@ -253,8 +270,10 @@ final class ClusterCopy implements AutoCloseable {
       failed.add(id.topic());
       boolean isDenied = e.getCause() instanceof AuthorizationException;
       boolean wasDeleted = e.getCause() instanceof InvalidTopicException;
-      if (topics.containsKey(id.topic())
-          && (isDenied || (!wasDeleted && failed.size() > MAX_FAILED_TOPICS))) {
+      if (!wasDeleted) {
+        unavailable.add(id.topic());
+      }
+      if (topics.containsKey(id.topic()) && (isDenied || unavailable.size() > MAX_FAILED_TOPICS)) {
         throw e;
       }
       System.err.println("Warning: " + e.getMessage() + ".");
@@ -280,13 +299,13 @@ final class ClusterCopy implements AutoCloseable {
         IntStream.range(0, partitions).forEach(index -> tasks.add(leaders -> topic.store(index)));
       }
     }
-    runAll(tasks);
+    cluster.runAll(tasks, maxMessageBytes());
     return saved;
   }
 
   @Override
   public void close() throws IOException {
-    for (TopicCopy topic : opened) {
+    for (TopicCopy topic : topics.values()) {
       topic.close();
     }
   }

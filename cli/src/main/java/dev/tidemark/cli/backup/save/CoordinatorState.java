@@ -2,6 +2,7 @@ package dev.tidemark.cli.backup.save;
 
 import dev.tidemark.cli.backup.store.SavedTopic;
 import dev.tidemark.group.OffsetsReplay;
+import dev.tidemark.server.link.GroupOffsets;
 import dev.tidemark.server.link.TopicFacts;
 import dev.tidemark.transaction.PreparedCommits;
 import java.util.ArrayList;
@@ -76,7 +77,10 @@ final class CoordinatorState {
           for (OffsetsReplay.Commit commit :
               partition.state().offsets(producers.getOrDefault(own, List.of()))) {
             Uuid id = topicIds.get(commit.key().topic());
-            if (id != null && commit.isFor(id) && commit.value().offset() >= 0) {
+            if (id != null
+                && commit.isFor(id)
+                && commit.offset() >= 0
+                && !GroupOffsets.belongsToLink(commit.key().group())) {
               byTopic
                   .computeIfAbsent(commit.key().topic(), any -> new ArrayList<>())
                   .add(
@@ -84,8 +88,8 @@ final class CoordinatorState {
                           commit.key().group(),
                           false,
                           commit.key().partition(),
-                          commit.value().offset(),
-                          commit.value().metadata()));
+                          commit.offset(),
+                          commit.metadata()));
             }
           }
         });

@@ -6,16 +6,20 @@ import dev.tidemark.cli.backup.transfer.ClusterException;
 import dev.tidemark.cli.backup.transfer.Progress;
 import dev.tidemark.cut.CutRange;
 import dev.tidemark.log.common.LogId;
+import dev.tidemark.server.link.TopicFacts;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +28,7 @@ final class CutFinish {
   private final ClusterCopy copy;
   private final Map<TopicPartition, CutRange> ranges = new HashMap<>();
   private final Set<TopicPartition> finished = ConcurrentHashMap.newKeySet();
+  private final Map<String, Uuid> vanished = new HashMap<>();
   private final Queue<CutRange> compacted = new ConcurrentLinkedQueue<>();
   private final AtomicReference<@Nullable String> problem = new AtomicReference<>();
 
@@ -43,7 +48,7 @@ final class CutFinish {
       for (TopicPartition id : topic.topic().topicPartitions()) {
         CutRange range = ranges.get(id);
         if (range == null || !range.id().topicId().equals(topic.topic().id())) {
-          problem.compareAndSet(null, id.topic() + " was deleted");
+          vanished.put(id.topic(), topic.topic().id());
         } else if (!range.isAvailable()) {
           fail(range, "had no leader that took part");
         }
@@ -70,7 +75,7 @@ final class CutFinish {
         wanted.put(id, new LogRanges.Range(range.startOffset(), range.endOffset(), 0));
       }
     }
-    copy.pass(wanted, this::finish);
+    copy.pass(wanted, true, this::finish);
   }
 
   private void finish(
@@ -78,7 +83,15 @@ final class CutFinish {
       throws IOException, ClusterException, InterruptedException {
     if (problem() == null) {
       CutRange range = requireNonNull(ranges.get(id));
-      String failure = partition.finish(source, range, progress);
+      String failure;
+      try {
+        failure = partition.finish(source, range, progress);
+      } catch (ClusterException e) {
+        if (!(e.getCause() instanceof InvalidTopicException)) {
+          throw e;
+        }
+        failure = "was deleted before it was copied";
+      }
       if (failure != null) {
         fail(range, failure);
       } else if (partition.hasGap()) {
@@ -88,8 +101,34 @@ final class CutFinish {
     }
   }
 
+  /** The topics in which the cut and the copies still differ. */
+  Set<String> changedTopics() {
+    Set<String> names = new TreeSet<>(vanished.keySet());
+    unfinished().forEach(id -> names.add(id.topic()));
+    names.removeIf(Topic::isInternal);
+    return names;
+  }
+
+  /** Takes the current state of the {@link #changedTopics}. */
+  void update(Map<String, TopicFacts> current) throws IOException {
+    for (Map.Entry<String, Uuid> topic : vanished.entrySet()) {
+      TopicFacts now = current.get(topic.getKey());
+      if (Topic.isInternal(topic.getKey()) || (now != null && now.id().equals(topic.getValue()))) {
+        problem.compareAndSet(null, "its broker did not know " + topic.getKey() + " yet");
+      } else {
+        copy.remove(topic.getKey());
+      }
+    }
+    current.values().forEach(copy::add);
+  }
+
+  /** Whether the cut has exactly the partitions that were copied. */
+  boolean isCovered() {
+    return vanished.isEmpty() && unfinished().isEmpty();
+  }
+
   /** At first all partitions, and later those that were created after the last pass began. */
-  List<TopicPartition> unfinished() {
+  private List<TopicPartition> unfinished() {
     return ranges.keySet().stream()
         .filter(
             id -> !finished.contains(id) && !copy.isLeftOut(requireNonNull(ranges.get(id)).id()))

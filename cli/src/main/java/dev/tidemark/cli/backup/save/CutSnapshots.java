@@ -11,13 +11,8 @@ import dev.tidemark.server.link.TopicFacts;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ExecutionException;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -139,8 +134,11 @@ final class CutSnapshots implements AutoCloseable {
     cuts++;
     CutFinish finish = new CutFinish(copy, cut.partitions());
     finish.copyKnown();
-    if (finish.problem() == null && !finish.unfinished().isEmpty()) {
-      addNewTopics(finish.unfinished());
+    if (finish.problem() == null && !finish.isCovered()) {
+      finish.update(
+          cluster.retries.call(
+              "describe the topics", () -> cluster.describe(finish.changedTopics())));
+      boolean unused = addInternalTopics();
       finish.copyKnown();
     }
     var last = new CutRequest(CutRequest.Step.FINISH, cutId, finish.compacted());
@@ -155,10 +153,8 @@ final class CutSnapshots implements AutoCloseable {
       return null;
     }
     System.out.printf("The cut held commits for %d ms.%n", cut.durationMs());
-    Map<String, Uuid> ids = new HashMap<>();
-    copy.readable().forEach(topic -> ids.put(topic.topic().name(), topic.topic().id()));
     coordinators
-        .offsetsIn(ids)
+        .offsetsIn(copy.topicIds())
         .forEach(
             (topic, more) -> offsets.computeIfAbsent(topic, any -> new ArrayList<>()).addAll(more));
     return new Snapshot(
@@ -185,22 +181,6 @@ final class CutSnapshots implements AutoCloseable {
           rejection.durationMs() / 1_000);
     }
     Thread.sleep(rejection.durationMs());
-  }
-
-  private void addNewTopics(List<TopicPartition> partitions)
-      throws ClusterException, InterruptedException {
-    List<String> names =
-        partitions.stream()
-            .map(TopicPartition::topic)
-            .distinct()
-            .filter(name -> !Topic.isInternal(name))
-            .toList();
-    cluster
-        .retries
-        .call("describe the topics", () -> cluster.describe(names))
-        .values()
-        .forEach(copy::add);
-    boolean unused = addInternalTopics();
   }
 
   @Override

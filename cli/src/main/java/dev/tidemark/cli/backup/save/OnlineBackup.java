@@ -1,5 +1,7 @@
 package dev.tidemark.cli.backup.save;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.tidemark.cli.backup.store.BackupDirectory;
 import dev.tidemark.cli.backup.store.DamagedFileException;
 import dev.tidemark.cli.backup.store.Generation;
@@ -9,6 +11,7 @@ import dev.tidemark.cli.backup.transfer.ClusterAccess;
 import dev.tidemark.cli.backup.transfer.ClusterException;
 import dev.tidemark.cli.backup.transfer.Retries;
 import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.protocol.field.RestoreField;
 import dev.tidemark.server.diagnosis.Phrases;
 import dev.tidemark.server.link.TopicFacts;
 import dev.tidemark.server.survey.HiddenTopics;
@@ -60,6 +63,7 @@ public final class OnlineBackup {
       throws IOException, ClusterException, InterruptedException {
     try (CutSnapshots cuts = new CutSnapshots(cluster, copy)) {
       Snapshot snapshot = cuts.take();
+      copy.stopReplaying();
       return snapshot != null ? snapshot : UncutSnapshot.take(cluster, copy, cuts.problem());
     }
   }
@@ -77,7 +81,9 @@ public final class OnlineBackup {
       TopicFacts topic = one.topic();
       saved.add(
           one.result(
-              number, snapshot, factors.getOrDefault(topic.name(), topic.replicationFactor())));
+              number,
+              unread.containsKey(topic.name()) ? snapshot.forOlderCopy(startedMs) : snapshot,
+              factors.getOrDefault(topic.name(), topic.replicationFactor())));
       previousById.remove(topic.id().toString());
       copiedBytes += one.copiedBytes();
     }
@@ -153,7 +159,10 @@ public final class OnlineBackup {
     unread.values().removeIf(one -> !one.id().equals(failed.get(one.name())));
     for (TopicFacts topic : copy.restoring()) {
       System.err.println("Warning: " + topic.name() + " is left out until its restore ends.");
-      if (previousById.containsKey(topic.id().toString())) {
+      // A copy under a new name is nobody's data yet, and must not spoil every backup if it is
+      // abandoned.
+      if (RestoreField.isOfCluster(requireNonNull(topic.configs().get(RestoreField.CONFIG)))
+          || previousById.values().stream().anyMatch(one -> one.name().equals(topic.name()))) {
         unread.put(topic.name(), topic);
       }
     }

@@ -20,4 +20,9 @@ record Snapshot(
     @Nullable String noCutReason,
     Map<String, Integer> partitions,
     Map<String, List<SavedTopic.GroupOffset>> offsets,
-    Map<TopicPartition, List<Long>> committedProducers) {}
+    Map<TopicPartition, List<Long>> committedProducers) {
+  /** For a copy that ends before this state. Its open transactions may be earlier ones. */
+  Snapshot forOlderCopy(long copiedMs) {
+    return new Snapshot(copiedMs, noCutReason, partitions, offsets, Map.of());
+  }
+}

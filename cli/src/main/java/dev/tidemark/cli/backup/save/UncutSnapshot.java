@@ -23,11 +23,10 @@ final class UncutSnapshot {
 
   static Snapshot take(ClusterAccess cluster, ClusterCopy copy, String reason)
       throws IOException, ClusterException, InterruptedException {
-    copy.stopReplaying();
     copy.catchUp();
     long timeMs = System.currentTimeMillis();
     List<TopicFacts> topics = copy.readable().stream().map(TopicCopy::topic).toList();
-    Set<String> names = topics.stream().map(TopicFacts::name).collect(Collectors.toSet());
+    Set<String> names = copy.topicIds().keySet();
     // Kafka Connect keeps its positions in a compacted topic.
     Set<String> compacted =
         copy.readable().stream()

@@ -21,7 +21,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionService;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
@@ -41,8 +43,13 @@ public final class ClusterAccess implements AutoCloseable {
   /** Enough to hide round trips and syncs. */
   private static final int WORKERS = 4;
 
-  /** With larger batches there is one worker, so that they fit into the default heap. */
-  private static final int MAX_PARALLEL_BATCH_BYTES = 8 << 20;
+  /** With many short tasks, round trips take nearly all of the time. */
+  private static final int MAX_WORKERS_FOR_SHORT_TASKS = 24;
+
+  private static final int SHORT_TASKS_PER_WORKER = 16;
+
+  /** The largest batches of all workers together must fit into the default heap. */
+  private static final int MAX_PARALLEL_BYTES = 32 << 20;
 
   /** Bounds the responses with all configs of each topic. */
   private static final int TOPICS_PER_REQUEST = 500;
@@ -52,6 +59,7 @@ public final class ClusterAccess implements AutoCloseable {
   /** Kept from pass to pass, so that the one after a cut need not connect and authenticate. */
   private final Queue<Leaders> idle = new ConcurrentLinkedQueue<>();
 
+  private final ConcurrentMap<String, Leaders.KnownTopic> knownLeaders = new ConcurrentHashMap<>();
   public final ClusterCalls calls;
   public final Admin admin;
   public final GroupOffsets groups;
@@ -75,7 +83,7 @@ public final class ClusterAccess implements AutoCloseable {
   }
 
   public Leaders newLeaders() {
-    return new Leaders(calls, Caller.keepingConnections(configs));
+    return new Leaders(calls, Caller.keepingConnections(configs), knownLeaders);
   }
 
   /** Without the internal topics. */
@@ -133,11 +141,23 @@ public final class ClusterAccess implements AutoCloseable {
    */
   public void runAll(List<Task> tasks, Stream<String> maxMessageBytes)
       throws IOException, ClusterException, InterruptedException {
-    boolean areLarge =
-        maxMessageBytes.anyMatch(bytes -> Long.parseLong(bytes.strip()) > MAX_PARALLEL_BATCH_BYTES);
-    int workers = areLarge ? 1 : WORKERS;
+    run(tasks, WORKERS, maxMessageBytes);
+  }
+
+  /** Like {@link #runAll}, for tasks that move little and must end soon. */
+  public void runShort(List<Task> tasks, Stream<String> maxMessageBytes)
+      throws IOException, ClusterException, InterruptedException {
+    int workers = Math.min(MAX_WORKERS_FOR_SHORT_TASKS, tasks.size() / SHORT_TASKS_PER_WORKER);
+    run(tasks, Math.max(WORKERS, workers), maxMessageBytes);
+  }
+
+  private void run(List<Task> tasks, int maxWorkers, Stream<String> maxMessageBytes)
+      throws IOException, ClusterException, InterruptedException {
+    long batchBytes =
+        maxMessageBytes.mapToLong(bytes -> Long.parseLong(bytes.strip())).reduce(1, Math::max);
+    long workers = Math.max(1, Math.min(maxWorkers, MAX_PARALLEL_BYTES / batchBytes));
     Queue<Task> queue = new ConcurrentLinkedQueue<>(tasks);
-    ExecutorService threads = Executors.newFixedThreadPool(workers);
+    ExecutorService threads = Executors.newFixedThreadPool((int) workers);
     CompletionService<Boolean> results = new ExecutorCompletionService<>(threads);
     try {
       for (int i = 0; i < workers; i++) {

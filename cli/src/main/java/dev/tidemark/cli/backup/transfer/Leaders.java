@@ -8,6 +8,8 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -23,58 +25,64 @@ public final class Leaders implements AutoCloseable {
 
   private final ClusterCalls calls;
   private final Caller caller;
-  private final Map<TopicPartition, Leader> known = new HashMap<>();
-  private final Map<String, Uuid> topicIds = new HashMap<>();
+  private final Map<String, KnownTopic> known;
 
   /** A partition's leader, as the last metadata has named it. */
   public record Leader(Node node, int epoch) {}
 
-  Leaders(ClusterCalls calls, Caller caller) {
+  record KnownTopic(Uuid id, Map<Integer, Leader> leaders) {}
+
+  /** All threads share {@code known}, so that one request serves a whole pass. */
+  Leaders(ClusterCalls calls, Caller caller, ConcurrentMap<String, KnownTopic> known) {
     this.calls = calls;
     this.caller = caller;
+    this.known = known;
   }
 
-  /** Replaces what is known by the current metadata of these topics. */
+  /** Replaces what is known of these topics by their current metadata. */
   public void refresh(Collection<String> topics) throws IOException {
     var response =
         (MetadataResponseData)
             calls.any(ClusterCalls.metadataRequest(topics), Caller.DEFAULT_TIMEOUT_MS);
-    known.clear();
-    topicIds.clear();
+    Map<Integer, Node> brokers = new HashMap<>();
+    response
+        .brokers()
+        .forEach(one -> brokers.put(one.nodeId(), new Node(one.nodeId(), one.host(), one.port())));
     for (var topic : response.topics()) {
-      if (topic.errorCode() != Errors.UNKNOWN_TOPIC_OR_PARTITION.code()) {
-        ClusterCalls.check("Metadata for " + topic.name(), topic.errorCode(), null);
-        topicIds.put(topic.name(), topic.topicId());
+      if (topic.errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code()) {
+        known.remove(topic.name());
+        continue;
       }
+      ClusterCalls.check("Metadata for " + topic.name(), topic.errorCode(), null);
+      Map<Integer, Leader> leaders = new ConcurrentHashMap<>();
       for (var partition : topic.partitions()) {
-        var broker = response.brokers().find(partition.leaderId());
+        Node broker = brokers.get(partition.leaderId());
         if (broker != null) {
-          known.put(
-              new TopicPartition(topic.name(), partition.partitionIndex()),
-              new Leader(
-                  new Node(broker.nodeId(), broker.host(), broker.port()),
-                  partition.leaderEpoch()));
+          leaders.put(partition.partitionIndex(), new Leader(broker, partition.leaderEpoch()));
         }
       }
+      known.put(topic.name(), new KnownTopic(topic.topicId(), leaders));
     }
   }
 
-  /** Whether the last {@link #refresh} has found this very topic. */
+  /** Whether the last {@link #refresh} of its name has found this very topic. */
   public boolean exists(TopicFacts topic) {
-    return topic.id().equals(topicIds.get(topic.name()));
+    KnownTopic found = known.get(topic.name());
+    return found != null && found.id.equals(topic.id());
   }
 
   /** The leader as of the last {@link #refresh}, if there was one. */
   public @Nullable Leader find(TopicPartition partition) {
-    return known.get(partition);
+    KnownTopic topic = known.get(partition.topic());
+    return topic == null ? null : topic.leaders.get(partition.partition());
   }
 
   /** Looks the leader up unless it is known. */
   public Leader of(TopicPartition partition) throws IOException {
-    if (!known.containsKey(partition)) {
+    if (find(partition) == null) {
       refresh(List.of(partition.topic()));
     }
-    Leader leader = known.get(partition);
+    Leader leader = find(partition);
     if (leader == null) {
       throw new IOException(partition + " has no leader");
     }
@@ -83,7 +91,10 @@ public final class Leaders implements AutoCloseable {
 
   /** Call after a failed request. */
   public void forget(TopicPartition partition) {
-    known.remove(partition);
+    KnownTopic topic = known.get(partition.topic());
+    if (topic != null) {
+      topic.leaders.remove(partition.partition());
+    }
   }
 
   public ApiMessage call(Node broker, ApiMessage request, int version) throws IOException {
