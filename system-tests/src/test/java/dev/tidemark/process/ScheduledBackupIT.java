@@ -144,10 +144,10 @@ class ScheduledBackupIT {
     assertThat(log()).contains(SAVED + "1 ");
     assertThat(terminate()).as(log()).isZero();
 
-    launch("--every 1h");
+    launch("--every 3h");
     awaitOutput(0, IDLE);
     assertThat(log()).contains("too early").doesNotContain(SAVED);
     var doctor = cluster.json("doctor", "--command-config=" + dir.resolve("client"));
-    assertThat(doctor.at("/lastBackup/maxAgeMs").asLong()).isEqualTo(TimeUnit.HOURS.toMillis(2));
+    assertThat(doctor.at("/lastBackup/maxAgeMs").asLong()).isEqualTo(TimeUnit.HOURS.toMillis(6));
   }
 }

@@ -98,6 +98,10 @@ public final class BackupCommand implements Callable<Integer> {
         GenerationReports.verify(directory);
       } else {
         GenerationReports.list(directory);
+        String policy = directory.rememberedPolicy().asOptions();
+        if (!policy.isEmpty()) {
+          System.err.println("The target remembers " + policy + ".");
+        }
       }
     } catch (IOException e) {
       throw StoreOptions.failure(e, root, "check the target, and the access to it");
@@ -126,17 +130,23 @@ public final class BackupCommand implements Callable<Integer> {
     BootstrapOptions connection = bootstrap.reloaded();
     try (ClusterAccess cluster = transfer.connect(connection);
         BackupDirectory directory = store.forWriting(root, history)) {
-      long waitMs = minAgeMs == 0 ? 0 : untilDueMs(cluster, directory, minAgeMs);
-      if (waitMs == 0) {
-        var chosen =
-            new OnlineBackup.Options(
-                transfer.bytesPerSecond, isQuick != null ? isQuick : directory.isQuickByDefault());
-        Generation generation = new OnlineBackup(cluster, directory, chosen).run();
-        new BackupRecorder(cluster, connection)
-            .record(
-                generation, schedule.maxAgeAfter(Duration.ofNanos(System.nanoTime() - startNs)));
+      BackupRecorder recorder = new BackupRecorder(cluster, connection);
+      Generation recent = minAgeMs == 0 ? null : youngerThan(minAgeMs, cluster, directory);
+      if (recent != null) {
+        if (recent.hasAllTopics()) { // the schedule may have changed, and with it the limit
+          Duration took = Duration.ofMillis(recent.timeMs() - recent.startedMs());
+          recorder.record(recent, schedule.maxAgeAfter(took));
+        }
+        System.out.printf("It is too early for another backup after %s.%n", recent.describe());
+        return Math.max(1, recent.startedMs() + minAgeMs - System.currentTimeMillis());
       }
-      return waitMs;
+      var chosen =
+          new OnlineBackup.Options(
+              transfer.bytesPerSecond, isQuick != null ? isQuick : directory.isQuickByDefault());
+      Generation generation = new OnlineBackup(cluster, directory, chosen).run();
+      recorder.record(
+          generation, schedule.maxAgeAfter(Duration.ofNanos(System.nanoTime() - startNs)));
+      return 0;
     } catch (IOException | ClusterException e) {
       throw StoreOptions.failure(
           e,
@@ -151,27 +161,24 @@ public final class BackupCommand implements Callable<Integer> {
   }
 
   /** A generation that is damaged, from the future or of another cluster postpones nothing. */
-  private static long untilDueMs(ClusterAccess cluster, BackupDirectory directory, long minAgeMs)
+  private static @Nullable Generation youngerThan(
+      long minAgeMs, ClusterAccess cluster, BackupDirectory directory)
       throws IOException, CommandException, ClusterException, InterruptedException {
     List<Integer> numbers = directory.numbers();
     if (numbers.isEmpty()) {
-      return 0;
+      return null;
     }
     Generation newest;
     try {
       newest = directory.read(numbers.get(0));
     } catch (DamagedFileException e) {
-      return 0; // the run reports it
+      return null; // the run reports it
     }
     String clusterId =
         cluster.retries.call(
             "describe the cluster", () -> cluster.admin.describeCluster().clusterId().get());
     long ageMs = System.currentTimeMillis() - newest.startedMs();
-    if (ageMs < 0 || ageMs >= minAgeMs || !newest.clusterId().equals(clusterId)) {
-      return 0;
-    }
-    System.out.printf("It is too early for another backup after %s.%n", newest.describe());
-    return minAgeMs - ageMs;
+    return ageMs >= 0 && ageMs < minAgeMs && newest.clusterId().equals(clusterId) ? newest : null;
   }
 
   /** Prints a failure as if it had ended the command, with the remedy for a denial. */

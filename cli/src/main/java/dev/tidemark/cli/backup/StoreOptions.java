@@ -14,6 +14,7 @@ import dev.tidemark.cli.s3.S3ObjectStore;
 import dev.tidemark.cli.s3.S3Options;
 import dev.tidemark.server.fs.FileOperationException;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -104,13 +105,20 @@ final class StoreOptions {
         Bucket.LOCK_EXPIRY);
   }
 
+  private static Path fileOf(IOException failure, String target) {
+    return Path.of(
+        failure instanceof FileSystemException known && known.getFile() != null
+            ? known.getFile()
+            : target);
+  }
+
   /** Adds the remedy to a failure of the cluster or of the backup's files. */
   static CommandException failure(Exception e, String target, String remedy) {
     String problem =
         e instanceof IOException file
                 && !(e instanceof DamagedFileException)
                 && !S3Location.isUrl(target)
-            ? FailureText.clause(FileOperationException.of("use", Path.of(target), file))
+            ? FailureText.clause(FileOperationException.of("use", fileOf(file, target), file))
             : FailureText.clause(e);
     return CommandException.failed(
         problem + "; " + remedy, e instanceof ClusterException ? e.getCause() : e);

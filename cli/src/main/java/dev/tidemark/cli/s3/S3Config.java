@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param endpoint null for Amazon S3
  * @param keyFile for {@link Credentials#FILE}
  * @param encryption the server-side encryption to request, such as {@code AES256}
+ * @param caFile the certificates to trust in place of the JDK's, in PEM
  * @param timeout how long a request is retried
  */
 public record S3Config(
@@ -20,6 +21,7 @@ public record S3Config(
     @Nullable Path keyFile,
     @Nullable String encryption,
     @Nullable String kmsKey,
+    @Nullable Path caFile,
     Duration timeout) {
   /** The one source of credentials. None falls back to another. */
   public enum Credentials {

@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -87,16 +89,23 @@ final class S3Credentials {
     String profile = "[" + env.getOrDefault("AWS_PROFILE", "default") + "]";
     Map<String, String> values = new HashMap<>();
     boolean isChosen = true;
-    for (String line : text.lines().map(String::strip).toList()) {
+    List<String> sections = new ArrayList<>();
+    for (String written : text.replace("\uFEFF", "").lines().toList()) {
+      String line = written.strip().replaceFirst("^export\\s+", "").replaceFirst("\\s+[#;].*", "");
       String[] pair = line.split("\\s*=\\s*", 2);
       if (line.startsWith("[")) {
         isChosen = line.startsWith(profile);
+        sections.add(line);
       } else if (isChosen && pair.length == 2) {
         values.put(pair[0].toUpperCase(Locale.ROOT), pair[1].replaceAll("^([\"'])(.*)\\1$", "$2"));
       }
     }
     return keys(
-        values, file.toString(), "give each a line NAME=VALUE, at the top or in " + profile);
+        values,
+        file.toString(),
+        sections.isEmpty() || sections.contains(profile)
+            ? "give each a line NAME=VALUE, at the top or in " + profile
+            : "set AWS_PROFILE to one of its sections: " + String.join(", ", sections));
   }
 
   private static AwsCredentialsProvider webIdentity(S3Config config, Map<String, String> env)

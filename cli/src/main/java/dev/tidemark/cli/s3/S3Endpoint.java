@@ -13,7 +13,9 @@ public final class S3Endpoint {
   /** {@code source} is the option or variable that has the text. */
   public static URI parse(String text, String source) throws CommandException {
     // The text is not repeated, since it may hold a password.
-    String problem = source + " must be a URL such as https://HOST:PORT, without a user or a query";
+    String problem =
+        source
+            + " must be a URL such as https://HOST:PORT, without a user, a query or an underscore in the host";
     try {
       URI uri = new URI(text);
       if (!text.matches("https?://[^@?#]+") || uri.getHost() == null || uri.getPort() > MAX_PORT) {

@@ -14,7 +14,8 @@ public record S3Location(String bucket, String prefix) {
   private static final Pattern URL = Pattern.compile("(?i)s3://([\\w.-]+)(?:/(\\P{Cntrl}*?)/*)?");
 
   /** Also matches a mistyped URL, which must not become the name of a local directory. */
-  private static final Pattern SCHEME = Pattern.compile("(?is)(s3:/|[a-z][a-z0-9+]+://).*");
+  private static final Pattern SCHEME =
+      Pattern.compile("(?is)[\\s\"']*(s3:|arn:|[a-z][a-z0-9+]+://).*");
 
   public static boolean isUrl(String text) {
     return SCHEME.matcher(text).matches();
@@ -22,10 +23,10 @@ public record S3Location(String bucket, String prefix) {
 
   public static S3Location parse(String text) throws CommandException {
     Matcher url = URL.matcher(text);
-    if (!url.matches()) {
+    if (!url.matches() || !text.equals(text.strip())) {
       // The text is not repeated, since some tools take keys inside the URL.
       throw CommandException.usage(
-          "a bucket is named as s3://BUCKET/PREFIX; a server other than Amazon's goes into --s3-endpoint");
+          "a bucket is named as s3://BUCKET/PREFIX, without quotes or spaces around it; a server other than Amazon's goes into --s3-endpoint");
     }
     String path = url.group(2) == null ? "" : url.group(2);
     if (!path.isEmpty()

@@ -51,7 +51,8 @@ public final class S3ObjectStore implements ObjectStore {
   private final ExecutorService senders =
       Executors.newCachedThreadPool(new ThreadFactoryBuilder().threadNamePrefix("s3-put").build());
 
-  private S3ObjectStore(S3Location location, S3Config config, AwsCredentialsProvider credentials) {
+  private S3ObjectStore(S3Location location, S3Config config, AwsCredentialsProvider credentials)
+      throws CommandException {
     this.location = location;
     this.config = config;
     requests = new S3Requests(location, config);

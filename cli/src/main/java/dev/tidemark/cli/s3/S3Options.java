@@ -44,6 +44,13 @@ public final class S3Options {
   @Nullable Path keyFile;
 
   @Option(
+      names = "--s3-ca-file",
+      paramLabel = "FILE",
+      description =
+          "Trusts only the certificates in this PEM file. Default: AWS_CA_BUNDLE, or else the JDK's.")
+  @Nullable Path caFile;
+
+  @Option(
       names = "--s3-encryption",
       paramLabel = "KIND",
       description = "Has the store encrypt what is written: AES256, aws:kms or none.")
@@ -65,8 +72,16 @@ public final class S3Options {
   /** Fills in from {@code env} what was not given. */
   public S3Config config(Map<String, String> env, Duration timeout) throws CommandException {
     URI server = server(env);
+    String bundle = env.get("AWS_CA_BUNDLE");
     return new S3Config(
-        server, region(env, server), credentials(), keyFile, encryption(), kmsKey, timeout);
+        server,
+        region(env, server),
+        credentials(),
+        keyFile,
+        encryption(),
+        kmsKey,
+        caFile != null || bundle == null ? caFile : Path.of(bundle),
+        timeout);
   }
 
   private @Nullable URI server(Map<String, String> env) throws CommandException {

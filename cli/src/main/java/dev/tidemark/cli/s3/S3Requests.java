@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLongArray;
+import javax.net.ssl.SSLHandshakeException;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.SdkException;
 
@@ -142,6 +143,10 @@ final class S3Requests {
     while (!(cause instanceof IOException) && cause.getCause() != null) {
       cause = cause.getCause();
     }
+    if (cause instanceof SSLHandshakeException) {
+      return FailureText.clause(cause)
+          + "; if a private CA has signed its certificate, pass that with --s3-ca-file";
+    }
     return cause instanceof UnknownHostException
         ? "the host " + cause.getMessage() + " is unknown"
         : FailureText.clause(cause);
@@ -154,7 +159,9 @@ final class S3Requests {
       case "InvalidAccessKeyId" -> "the store does not know the access key id";
       case "SignatureDoesNotMatch" -> "the secret access key is wrong";
       case "ExpiredToken", "InvalidToken" -> "the session token is wrong or has expired";
-      case "AccessDenied" -> "the credentials do not allow this";
+      case "AccessDenied" -> "the credentials do not allow this: " + textOf(response);
+      case "NoSuchKey" ->
+          "there is no such object; if --s3-endpoint names the bucket, leave that out";
       case "RequestTimeTooSkewed" -> "this machine's clock differs too much from the store's";
       case "PermanentRedirect", "AuthorizationHeaderMalformed" ->
           "the bucket is not in the --s3-region "
@@ -165,10 +172,13 @@ final class S3Requests {
                   .firstMatchingHeader("x-amz-bucket-region")
                   .map(region -> ", but in " + region)
                   .orElse("");
-      default ->
-          response.awsErrorDetails() == null || response.awsErrorDetails().errorMessage() == null
-              ? "the server rejects the request"
-              : response.awsErrorDetails().errorMessage().strip().replaceFirst("\\.$", "");
+      default -> textOf(response);
     };
+  }
+
+  private static String textOf(AwsServiceException response) {
+    return response.awsErrorDetails() == null || response.awsErrorDetails().errorMessage() == null
+        ? "the server rejects the request"
+        : response.awsErrorDetails().errorMessage().strip().replaceFirst("\\.$", "");
   }
 }

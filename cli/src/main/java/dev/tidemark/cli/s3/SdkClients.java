@@ -1,7 +1,20 @@
 package dev.tidemark.cli.s3;
 
+import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.cli.common.FailureText;
+import dev.tidemark.server.fs.FileOperationException;
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
 import java.time.Duration;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.awscore.client.builder.AwsSyncClientBuilder;
@@ -19,18 +32,46 @@ final class SdkClients {
     return ProfileFile.aggregator().build();
   }
 
+  private static TrustManager[] trust(Path file) throws CommandException {
+    try (InputStream in = Files.newInputStream(file)) {
+      KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+      store.load(null, null);
+      for (var certificate : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
+        store.setCertificateEntry("ca-" + store.size(), certificate);
+      }
+      if (store.size() == 0) {
+        throw new CertificateException("it has no certificate");
+      }
+      var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+      factory.init(store);
+      return factory.getTrustManagers();
+    } catch (IOException e) {
+      throw CommandException.failed(
+          FailureText.clause(FileOperationException.of("read", file, e))
+              + "; correct --s3-ca-file or AWS_CA_BUNDLE");
+    } catch (GeneralSecurityException e) {
+      throw CommandException.failed(
+          "%s is not a PEM file of certificates (%s); correct --s3-ca-file or AWS_CA_BUNDLE"
+              .formatted(file, FailureText.clause(e)));
+    }
+  }
+
   static <B extends AwsClientBuilder<B, ?> & AwsSyncClientBuilder<B, ?>> B configure(
-      B builder, S3Config config, @Nullable URI endpoint) {
+      B builder, S3Config config, @Nullable URI endpoint) throws CommandException {
     Duration silence = S3Requests.maxSilence(config.timeout());
     if (endpoint != null) {
       builder.endpointOverride(endpoint);
+    }
+    var http = UrlConnectionHttpClient.builder().connectionTimeout(silence).socketTimeout(silence);
+    if (config.caFile() != null) {
+      TrustManager[] trusted = trust(config.caFile());
+      http.tlsTrustManagersProvider(() -> trusted);
     }
     return builder
         .region(Region.of(config.region()))
         // The mode 'auto', which a variable can choose, asks the instance metadata service.
         .defaultsMode(DefaultsMode.STANDARD)
-        .httpClientBuilder(
-            UrlConnectionHttpClient.builder().connectionTimeout(silence).socketTimeout(silence))
+        .httpClientBuilder(http)
         .overrideConfiguration(
             all ->
                 all.defaultProfileFile(noProfiles()).retryStrategy(AwsRetryStrategy.doNotRetry()));

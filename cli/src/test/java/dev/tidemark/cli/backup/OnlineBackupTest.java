@@ -6,8 +6,17 @@ import dev.tidemark.cli.CommandUnderTest;
 import dev.tidemark.cli.backup.store.BackupDirectory;
 import dev.tidemark.cli.common.ExitCodes;
 import dev.tidemark.metadata.MoveKeys;
+import dev.tidemark.server.call.Caller;
+import dev.tidemark.server.survey.ClusterCalls;
 import dev.tidemark.testing.Await;
+import dev.tidemark.testing.FreePorts;
+import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -78,8 +87,41 @@ class OnlineBackupTest extends WithBackedUpCluster {
     requireRestores("--generation 1", "a", old);
     requireRestores("--generation 3", "b", recreated);
 
-    backup("--keep 1 --keep-deleted 0").requireSuccess();
+    assertThat(backup("--keep 1 --keep-deleted 0").requireSuccess().out())
+        .contains("deleted topic t from generation 1 has expired");
     restore("--topic t --generation 1").requireRejected(ExitCodes.FAILURE, "has no topic t");
+  }
+
+  @Test
+  void backupsOfAWipedClusterDoNotPushOutTheLastGenerationBeforeIt() throws Exception {
+    List<String> records = fill("t", List.of("a"));
+    backup("--keep 1").requireSuccess();
+    cluster.delete("t");
+    cluster.create("auto-created", 1, Map.of());
+    for (int i = 0; i < 3; i++) {
+      backup("").requireSuccess();
+    }
+
+    assertThat(cluster.run("backup --list " + backups).err())
+        .contains("remembers --keep 1 --keep-daily 0 --keep-weekly 0 --keep-deleted 30d");
+    assertThat(files(".json.gz"))
+        .map(file -> "" + file.getFileName())
+        .contains("1.json.gz", "4.json.gz")
+        .doesNotContain("3.json.gz");
+    start(1, Map.of());
+    restore("--generation 1").requireSuccess();
+    assertThat(cluster.read("t")).isEqualTo(records);
+  }
+
+  @Test
+  void theCopyOfADeletedTopicExpiresOnlyWhenTwoRunsAgreeOnTheTime() throws Exception {
+    fill("t", List.of("a"));
+    backup("--keep-deleted 1ms").requireSuccess();
+    cluster.delete("t");
+    backup("").requireSuccess();
+
+    assertThat(backup("").requireSuccess().out()).doesNotContain("has expired");
+    assertThat(backup("").requireSuccess().out()).contains("has expired");
   }
 
   @Test
@@ -154,6 +196,51 @@ class OnlineBackupTest extends WithBackedUpCluster {
     assertThat(cluster.read("rescued")).hasSize(1);
     restore("--topic single --as rescued --group billing").requireSuccess();
     assertThat(cluster.committed("billing", "rescued").offset()).isOne();
+  }
+
+  @Test
+  void aBootstrapServerThatDiesAfterItsFirstResponseIsReplaced() throws Exception {
+    List<Integer> ports = FreePorts.take(2);
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    try (ServerSocket dying = new ServerSocket(ports.get(0), 1, loopback);
+        ServerSocket late = new ServerSocket()) {
+      var unused =
+          background.submit(
+              () -> {
+                try (dying;
+                    Socket client = dying.accept()) {
+                  relayOneRequest(client);
+                }
+                late.bind(new InetSocketAddress(loopback, ports.get(1)));
+                while (true) {
+                  Socket client = late.accept();
+                  var unusedConnection = ClusterCalls.async(() -> relayAll(client));
+                }
+              });
+      String servers = "127.0.0.1:%d,127.0.0.1:%d".formatted(ports.get(0), ports.get(1));
+
+      CommandUnderTest.against(servers, "", "backup --timeout 10s --to " + backups)
+          .requireSuccess();
+    }
+  }
+
+  private void relayOneRequest(Socket client) throws IOException {
+    var in = new DataInputStream(client.getInputStream());
+    int size = in.readInt();
+    ByteBuffer request = ByteBuffer.allocate(4 + size).putInt(size).put(in.readNBytes(size));
+    int port = Integer.parseInt(cluster.servers.split(":", 2)[1]);
+    ByteBuffer response = Caller.PLAINTEXT.send("127.0.0.1", port, request.flip());
+    ByteBuffer frame = ByteBuffer.allocate(4 + response.remaining()).putInt(response.remaining());
+    client.getOutputStream().write(frame.put(response).array());
+  }
+
+  /** Ends with the exception of a closed connection. */
+  private Void relayAll(Socket client) throws IOException {
+    try (client) {
+      while (true) {
+        relayOneRequest(client);
+      }
+    }
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.Headers;
 import dev.tidemark.env.ObjectStore;
+import dev.tidemark.server.tls.TestCertificates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -125,6 +126,40 @@ class S3CredentialsTest {
         .hasMessageContaining("it does not exist");
     assertThat(issuer.requests).isEmpty();
     assertThat(store.requests).isEmpty();
+  }
+
+  @Test
+  void aKeyFileMayBeAShellScriptOrComeFromWindows() throws Exception {
+    Path script =
+        Files.writeString(
+            dir.resolve("script"),
+            "export AWS_ACCESS_KEY_ID=id # backup\nexport AWS_SECRET_ACCESS_KEY=s\n");
+    Path other =
+        Files.writeString(
+            dir.resolve("other"),
+            "\uFEFF[prod]\r\naws_access_key_id=id\r\naws_secret_access_key=s\r\n");
+
+    assertThat(send("--s3-key-file", "" + script).getFirst("Authorization")).contains("=id/");
+    assertThatThrownBy(() -> send("--s3-key-file", "" + other))
+        .hasMessageContaining("AWS_PROFILE to one of its sections: [prod]");
+  }
+
+  @Test
+  void aPrivateAuthorityIsTrustedOnlyFromItsFile() throws Exception {
+    env.putAll(Map.of("AWS_ACCESS_KEY_ID", "id", "AWS_SECRET_ACCESS_KEY", "s"));
+    store.close();
+    store =
+        MockServer.withTls(
+            TestCertificates.context(TestCertificates.configs(TestCertificates.node())));
+    Path ca = Files.writeString(dir.resolve("ca.pem"), TestCertificates.node().certificatePem());
+
+    assertThatThrownBy(this::send).hasMessageContaining("pass that with --s3-ca-file");
+    assertThatThrownBy(() -> send("--s3-ca-file", "" + dir.resolve("jwt")))
+        .hasMessageContaining("is not a PEM file");
+    assertThat(store.requests).isEmpty();
+    assertThat(send("--s3-ca-file", "" + ca)).containsKey("Authorization");
+    env.put("AWS_CA_BUNDLE", "" + ca);
+    assertThat(send()).containsKey("Authorization");
   }
 
   @Test

@@ -40,7 +40,14 @@ class S3FaultsTest {
     return S3ObjectStore.open(
         S3Location.parse("s3://bucket/main"),
         new S3Config(
-            server.uri(), "eu-west-1", S3Config.Credentials.ENV, null, encryption, kmsKey, timeout),
+            server.uri(),
+            "eu-west-1",
+            S3Config.Credentials.ENV,
+            null,
+            encryption,
+            kmsKey,
+            null,
+            timeout),
         Map.of("AWS_ACCESS_KEY_ID", "id", "AWS_SECRET_ACCESS_KEY", "secret"));
   }
 

@@ -110,6 +110,7 @@ class S3ObjectStoreTest {
             null,
             "AES256",
             null,
+            null,
             Duration.ofSeconds(20));
     try (ObjectStore store =
             S3ObjectStore.open(S3Location.parse(s3.url("secret")), config, s3.environment());

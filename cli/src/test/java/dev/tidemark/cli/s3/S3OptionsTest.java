@@ -25,7 +25,20 @@ class S3OptionsTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"s3:/b", "s3://", "gs://b", "s3://id:secret@b/x", "s3://b/x//y", "s3://b/../x"})
+      strings = {
+        "s3:/b",
+        "s3://",
+        "gs://b",
+        "s3://id:secret@b/x",
+        "s3://b/x//y",
+        "s3://b/../x",
+        "s3:b/x",
+        "s3:https://host/b",
+        "arn:aws:s3:::b/x",
+        " s3://b",
+        "'s3://b'",
+        "s3://b/x "
+      })
   void aMistypedUrlIsNoDirectory(String url) {
     assertThat(S3Location.isUrl(url)).isTrue();
     assertThatThrownBy(() -> S3Location.parse(url))

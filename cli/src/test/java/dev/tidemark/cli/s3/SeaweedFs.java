@@ -113,7 +113,8 @@ public final class SeaweedFs implements AutoCloseable {
   }
 
   static S3Config config(URI endpoint, Duration timeout) {
-    return new S3Config(endpoint, "us-east-1", S3Config.Credentials.ENV, null, null, null, timeout);
+    return new S3Config(
+        endpoint, "us-east-1", S3Config.Credentials.ENV, null, null, null, null, timeout);
   }
 
   public URI endpoint() {

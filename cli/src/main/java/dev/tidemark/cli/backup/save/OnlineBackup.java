@@ -31,6 +31,7 @@ public final class OnlineBackup {
   private final Options options;
   private final long startedMs = System.currentTimeMillis();
   private final Map<String, SavedTopic> previousById = new LinkedHashMap<>();
+  private long previousMs;
 
   /** The command's options. */
   public record Options(double bytesPerSecond, boolean isQuick) {}
@@ -127,6 +128,7 @@ public final class OnlineBackup {
               "%s has backups of the cluster %s, but this is %s; give each cluster its own directory"
                   .formatted(directory.location(), previous.clusterId(), clusterId));
         }
+        previousMs = previous.startedMs();
         previous.topics().forEach(topic -> previousById.put(topic.id(), topic));
         return;
       } catch (DamagedFileException e) {
@@ -169,22 +171,29 @@ public final class OnlineBackup {
     return unread;
   }
 
-  /** The last copies of the topics that this run has not saved. */
+  /**
+   * The last copies of the topics that this run has not saved. One expires only if the previous run
+   * agrees on the time, so that a single wrong clock deletes nothing.
+   */
   private List<SavedTopic> carryOver(Map<String, TopicFacts> unread) {
     List<SavedTopic> kept = new ArrayList<>();
     for (SavedTopic topic : previousById.values()) {
       TopicFacts live = unread.get(topic.name());
-      long deletedMs = topic.wasDeleted() ? topic.deletedMs() : startedMs;
+      long deletedMs = topic.wasDeleted() ? topic.deletedMs() : Math.max(startedMs, previousMs);
       long expiryMs = deletedMs + directory.keepDeleted().toMillis();
       if (live != null && live.id().toString().equals(topic.id())) {
         kept.add(topic);
-      } else if (startedMs < expiryMs) {
+      } else if (!directory.keepDeleted().isZero() && Math.min(startedMs, previousMs) < expiryMs) {
         kept.add(topic.deletedAt(deletedMs));
         if (!topic.wasDeleted()) {
           System.out.printf(
               "%s was deleted. Its copy from generation %d is kept until %s.%n",
               topic.name(), topic.generation(), Generation.time(expiryMs));
         }
+      } else {
+        System.out.printf(
+            "The copy of the deleted topic %s from generation %d has expired.%n",
+            topic.name(), topic.generation());
       }
     }
     return kept;

@@ -1,6 +1,5 @@
 package dev.tidemark.cli.backup.store;
 
-
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.FailureText;
@@ -115,7 +114,8 @@ public final class BackupDirectory implements AutoCloseable {
     policy = given.or(files.isEmpty() ? HistoryPolicy.DEFAULT : rememberedPolicy());
   }
 
-  private HistoryPolicy rememberedPolicy() throws IOException, CommandException {
+  /** The policy that the newest generation has recorded. */
+  public HistoryPolicy rememberedPolicy() throws IOException, CommandException {
     Loaded newest = newestIntact();
     if (newest == null) {
       return HistoryPolicy.UNKNOWN;
@@ -229,7 +229,8 @@ public final class BackupDirectory implements AutoCloseable {
       return;
     }
     try {
-      Pruning.run(storage, readIndex(), policy, numbers(), keepsProgress).forEach(files::remove);
+      Pruning.run(storage, readIndex(), policy, committed, numbers(), keepsProgress)
+          .forEach(files::remove);
     } catch (IOException e) {
       throw CommandException.failed(
           "generation %d is saved, but deleting what has expired failed: %s; correct this, and the next backup tries again"

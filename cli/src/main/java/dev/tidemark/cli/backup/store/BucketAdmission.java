@@ -2,9 +2,9 @@ package dev.tidemark.cli.backup.store;
 
 import dev.tidemark.cli.backup.store.BucketLock.Kind;
 import dev.tidemark.cli.common.CommandException;
-import dev.tidemark.env.ObjectStore;
 import dev.tidemark.env.ObjectStore.Entry;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -71,13 +71,21 @@ final class BucketAdmission {
     throw Layout.inUse(bucket.url());
   }
 
-  /** Waits for deletions that have begun. Returns null if the credentials can only read. */
+  /**
+   * Waits for deletions that have begun. Returns null if the store takes no lock, as a full one.
+   */
   static @Nullable BucketLock asReader(Bucket bucket) throws IOException, CommandException {
     for (int poll = 0; poll < MAX_POLLS; poll++) {
       BucketLock lock;
       try {
         lock = BucketLock.announce(bucket.store(), Kind.READER, bucket.lockExpiry());
-      } catch (ObjectStore.DeniedException e) {
+      } catch (InterruptedIOException e) {
+        throw e;
+      } catch (IOException e) {
+        bucket.store().list(Layout.GENERATIONS, first -> false); // throws if reading fails too
+        System.err.printf(
+            "Warning: %s. Without that lock, a backup may delete an old generation while it is being read.%n",
+            e.getMessage());
         return null;
       }
       if (lock.others(Kind.PRUNER).isEmpty()) {

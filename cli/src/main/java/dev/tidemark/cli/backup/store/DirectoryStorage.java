@@ -15,9 +15,12 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +62,33 @@ final class DirectoryStorage implements Storage {
       storage.close();
       throw Layout.inUse(root);
     }
+    try {
+      storage.requireSameUser();
+    } catch (IOException | CommandException e) {
+      storage.close();
+      throw e;
+    }
     return storage;
+  }
+
+  /** The files are private, so one run as root would lock the usual user out for good. */
+  private void requireSameUser() throws IOException, CommandException {
+    Optional<Entry> newest =
+        generations().stream().max(Comparator.comparingInt(one -> Layout.numberOf(one.key())));
+    if (newest.isEmpty() || !root.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+      return;
+    }
+    // A share may give files another owner than the user who writes them.
+    Path probe = root.resolve(".owner");
+    PrivateFiles.open(probe).close();
+    UserPrincipal user = Files.getOwner(probe);
+    WindowsFiles.delete(probe);
+    UserPrincipal usual = Files.getOwner(root.resolve(newest.get().key()));
+    if (!user.equals(usual)) {
+      throw CommandException.failed(
+          "the backups in %s belong to the user %s, who could not read what %s adds; run this with 'sudo -u %s', or give them to %s with 'chown -R'"
+              .formatted(root, usual.getName(), user.getName(), usual.getName(), user.getName()));
+    }
   }
 
   /** Also works on a read-only copy. */

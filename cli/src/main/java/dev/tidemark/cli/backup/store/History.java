@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongUnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,14 +26,33 @@ final class History {
   private static final int DAYS_SINCE_MONDAY = 3;
 
   /** What the decision needs to know of an intact generation. */
-  record Summary(int number, long timeMs, boolean complete, boolean cut) {
+  record Summary(int number, long timeMs, boolean complete, boolean cut, long topics) {
     static Summary of(int number, Generation generation) {
       return new Summary(
-          number, generation.timeMs(), generation.hasAllTopics(), generation.hasCut());
+          number,
+          generation.timeMs(),
+          generation.hasAllTopics(),
+          generation.hasCut(),
+          generation.topics().stream().filter(one -> !one.wasDeleted()).count());
     }
   }
 
   private History() {}
+
+  /**
+   * The generations of which all topics have since been deleted, for as long as their copies stay.
+   * Only these can bring back a cluster that was wiped while its backups went on.
+   */
+  static Set<Integer> beforeTotalLoss(Generation newest, List<Summary> intact) {
+    Map<Integer, Long> deleted =
+        newest.topics().stream()
+            .filter(SavedTopic::wasDeleted)
+            .collect(Collectors.groupingBy(SavedTopic::generation, Collectors.counting()));
+    return intact.stream()
+        .filter(one -> one.topics > 0 && deleted.getOrDefault(one.number, 0L) == one.topics)
+        .map(Summary::number)
+        .collect(Collectors.toSet());
+  }
 
   /**
    * Returns the numbers to delete, oldest first.

@@ -2,6 +2,7 @@ package dev.tidemark.cli.backup.store;
 
 import java.time.Duration;
 import java.util.Collection;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +57,24 @@ public record HistoryPolicy(
 
   Duration keepDeleted() {
     return keepDeletedMs == null ? FOR_GOOD : Duration.ofMillis(keepDeletedMs);
+  }
+
+  /** The options that would set it. Empty if nothing is known. */
+  public String asOptions() {
+    return Stream.of(
+            keep == null ? "" : "--keep " + keep,
+            keepDaily == null ? "" : "--keep-daily " + keepDaily,
+            keepWeekly == null ? "" : "--keep-weekly " + keepWeekly,
+            keepDeletedMs == null ? "" : "--keep-deleted " + asDuration(keepDeletedMs))
+        .filter(option -> !option.isEmpty())
+        .collect(Collectors.joining(" "));
+  }
+
+  private static String asDuration(long ms) {
+    long days = Duration.ofMillis(ms).toDays();
+    return Duration.ofDays(days).toMillis() == ms
+        ? days + "d"
+        : Duration.ofMillis(ms).toSeconds() + "s";
   }
 
   /** Whether it keeps daily or weekly generations. */

@@ -1,6 +1,7 @@
 package dev.tidemark.cli.backup.store;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ final class Pruning {
       Storage storage,
       GenerationIndex index,
       HistoryPolicy policy,
+      Generation newest,
       List<Integer> numbers,
       boolean keepsProgress)
       throws IOException {
@@ -33,7 +35,8 @@ final class Pruning {
           "Warning: release 0.3.0 did not record how many generations %s keeps, so none is deleted. Pass --keep N once, and it is remembered.%n",
           storage.nameOf(""));
     }
-    List<Integer> expired = History.expired(policy, numbers, index.summaries());
+    List<Integer> expired = new ArrayList<>(History.expired(policy, numbers, index.summaries()));
+    expired.removeAll(History.beforeTotalLoss(newest, index.summaries()));
     Map<Integer, String> details = new HashMap<>();
     index.summaries().forEach(one -> details.put(one.number(), describe(one)));
     try (Storage.Pruner pruner = storage.tryPruning()) {

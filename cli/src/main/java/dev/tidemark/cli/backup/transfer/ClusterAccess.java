@@ -75,11 +75,32 @@ public final class ClusterAccess implements AutoCloseable {
     Properties properties = bootstrap.clientProperties(new Properties());
     properties.forEach((key, value) -> configs.put(key.toString(), value.toString()));
     retries = new Retries(timeout);
-    calls = bootstrap.calls();
-    // From now on, the other brokers can stand in for the bootstrap server.
-    retries.call("list the brokers", calls::brokers);
+    calls = connect(bootstrap, retries);
     admin = Admin.create(properties);
     groups = new GroupOffsets(admin, SIDE);
+  }
+
+  /**
+   * Once the brokers are listed, they can stand in for the bootstrap server. Until then, the others
+   * do.
+   */
+  private static ClusterCalls connect(BootstrapOptions bootstrap, Retries retries)
+      throws CommandException, ClusterException, InterruptedException {
+    ClusterCalls unused = bootstrap.calls(); // fails at once if none responds
+    return retries.call(
+        "list the brokers",
+        () -> {
+          try {
+            ClusterCalls calls = bootstrap.calls();
+            calls.brokers();
+            return calls;
+          } catch (CommandException e) {
+            throw new IOException(e.getMessage());
+          } catch (IOException e) {
+            bootstrap.disconnect();
+            throw e;
+          }
+        });
   }
 
   public Leaders newLeaders() {

@@ -187,6 +187,14 @@ class BucketFaultsTest {
   }
 
   @Test
+  void aStoreThatTakesNoWritesCanBeRead() throws Exception {
+    assertThat(
+            SmallBackups.requireIntact(
+                BackupDirectory.forReading(bucket.client(MemoryBucket.EXPIRY, failing("PUT ")))))
+        .containsExactly(2, 1);
+  }
+
+  @Test
   void aFailedUploadAddsNoGeneration() throws Exception {
     assertThat(tryBackUp(failing("PUT data/"))).isFalse();
     assertThat(requireIntact()).containsExactly(2, 1);

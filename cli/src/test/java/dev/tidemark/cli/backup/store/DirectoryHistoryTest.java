@@ -7,10 +7,12 @@ import static dev.tidemark.cli.backup.store.SmallBackups.keep;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.tidemark.testing.Needed;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +58,21 @@ class DirectoryHistoryTest {
     try (BackupDirectory target = BackupDirectory.forWriting(root, NO_OPTIONS)) {
       assertThat(target.keepDeleted()).isEqualTo(Duration.ofMillis(5));
     }
+  }
+
+  @Test
+  @Tag("slow")
+  @Tag("backups")
+  void rootDoesNotLockTheUsualUserOut() throws Exception {
+    Needed.of(System.getProperty("user.name").equals("root"), "root");
+    run(1, NO_OPTIONS);
+    var nobody =
+        root.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody");
+    Files.setOwner(root.resolve("generations/1.json.gz"), nobody);
+
+    assertThatThrownBy(() -> run(1, NO_OPTIONS)).hasMessageContaining("'sudo -u nobody'");
+
+    assertThat(generations()).hasSize(1);
   }
 
   @Test

@@ -24,7 +24,7 @@ class HistoryTest {
     for (int i = 0; i < times; i++) {
       now = now.plus(interval);
       numbers.add(++last);
-      intact.add(0, new History.Summary(last, now.toEpochMilli(), isComplete, hasCut));
+      intact.add(0, new History.Summary(last, now.toEpochMilli(), isComplete, hasCut, 1));
       List<Integer> expired = History.expired(policy, numbers, intact);
       numbers.removeAll(expired);
       intact.removeIf(one -> expired.contains(one.number()));
