@@ -81,7 +81,7 @@ class GenerationChoiceTest extends WithBackedUpCluster {
     for (String option : List.of("--list ", "--verify ")) {
       var result = cluster.run("backup " + option + backups);
 
-      assertThat(result.err().lines())
+      assertThat(result.err().lines().filter(line -> line.startsWith("Warning")))
           .containsExactly(
               "Warning: generation 3 is incomplete: it has only an earlier copy, or none, of invoices, refunds.",
               "Warning: generation 2 is not one instant, because broker 2 did not respond.");

@@ -11,6 +11,7 @@ import dev.tidemark.server.survey.ClusterCalls;
 import dev.tidemark.testing.Await;
 import dev.tidemark.testing.FreePorts;
 import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -199,7 +200,7 @@ class OnlineBackupTest extends WithBackedUpCluster {
   }
 
   @Test
-  void aBootstrapServerThatDiesAfterItsFirstResponseIsReplaced() throws Exception {
+  void aBootstrapServerThatDiesJustAfterItWasChosenIsReplaced() throws Exception {
     List<Integer> ports = FreePorts.take(2);
     InetAddress loopback = InetAddress.getLoopbackAddress();
     try (ServerSocket dying = new ServerSocket(ports.get(0), 1, loopback);
@@ -207,9 +208,8 @@ class OnlineBackupTest extends WithBackedUpCluster {
       var unused =
           background.submit(
               () -> {
-                try (dying;
-                    Socket client = dying.accept()) {
-                  relayOneRequest(client);
+                try (dying) {
+                  relayAll(dying.accept());
                 }
                 late.bind(new InetSocketAddress(loopback, ports.get(1)));
                 while (true) {
@@ -234,12 +234,14 @@ class OnlineBackupTest extends WithBackedUpCluster {
     client.getOutputStream().write(frame.put(response).array());
   }
 
-  /** Ends with the exception of a closed connection. */
-  private Void relayAll(Socket client) throws IOException {
+  /** Returns once the client has closed the connection. */
+  private boolean relayAll(Socket client) throws IOException {
     try (client) {
       while (true) {
         relayOneRequest(client);
       }
+    } catch (EOFException e) {
+      return true;
     }
   }
 
