@@ -62,6 +62,7 @@ class ModuleTableTest {
       maintenance:    BASE config logdir metrics replication partition partition.move partition.hosting
       repair.scrub:          BASE config logdir metrics network partition partition.hosting
       repair.compare:        BASE config membership metrics network partition
+      cut:            log replica metadata network partition peer
       plan:
       healing:        metadata peer plan
       monitor:        BASE healing maintenance repair.compare controller group link metrics network partition repair.scrub
@@ -69,7 +70,7 @@ class ModuleTableTest {
       topic:          metadata controller config
       share:          log replica metadata metrics freshness partition partition.request peer group records topic
       api:            acl metadata controller config network logdir membership partition partition.request topic
-      api.access:     acl api repair.compare network repair.scrub
+      api.access:     acl metadata api cut repair.compare network repair.scrub
       api.produce:    log metadata api network partition.request transaction
       api.fetch:      acl metadata api network partition.request
       api.share:      acl metadata api network share
