@@ -10,10 +10,17 @@ import org.apache.kafka.metadata.PartitionRegistration;
  *
  * <p>A client asks a broker to which it is connected for the leader, and one that uses a single
  * partition is connected only to that partition's leader. So this broker does not name itself for a
- * partition that it refuses. If it is cut off, it also closes the connection, since the client
- * would otherwise keep asking here. See docs/decisions/0046-the-lease-is-a-shortcut.md.
+ * partition that it refuses. It also closes the connection, since the client would otherwise keep
+ * asking here: at once if it is cut off, and else when the client has asked in vain for a while.
+ * See docs/decisions/0046-the-lease-is-a-shortcut.md.
  */
 public final class LeaderRouting {
+  /**
+   * Clients back off for up to this long after disconnects that follow each other faster, which
+   * would stall the partitions that this broker still serves.
+   */
+  private static final long MAX_SEARCH_MS = 10_000;
+
   private final int nodeId;
   private final Refusals refusals;
 
@@ -28,15 +35,16 @@ public final class LeaderRouting {
   }
 
   /**
-   * If this broker is cut off, closes the connection after the response to a request for leaders,
-   * and returns true.
+   * If the client should ask another broker, closes the connection after the response to its
+   * request for leaders, and returns true.
    */
   public boolean sendElsewhere(Request request) {
-    if (!refusals.isCutOff()) {
+    boolean isStuck = request.leaderSearchMs() > MAX_SEARCH_MS && refusals.mayBeOutdated();
+    if (!isStuck && !refusals.isCutOff()) {
       return false;
     }
     Probe.CLIENT_SENT_ELSEWHERE.reached();
-    request.closeAfterResponse("this broker is cut off, so the client should ask another");
+    request.closeAfterResponse("this broker may be cut off, so the client should ask another");
     return true;
   }
 }

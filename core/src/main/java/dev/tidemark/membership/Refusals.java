@@ -28,6 +28,11 @@ public final class Refusals {
         && !holdsLease.getAsBoolean();
   }
 
+  /** Without the lease, the broker may have missed elections. */
+  public boolean mayBeOutdated() {
+    return !holdsLease.getAsBoolean();
+  }
+
   /**
    * Whether the broker serves no partition, and refuses one that may have a successor. Its whole
    * metadata may then be outdated.

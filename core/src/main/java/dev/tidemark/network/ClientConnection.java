@@ -70,6 +70,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
   private final ClientErrorLogLimiter errorLog;
   private final ArrayDeque<Request> started = new ArrayDeque<>();
   private final ArrayDeque<InboundFrame> queued = new ArrayDeque<>();
+  private final LeaderSearch leaderSearch = new LeaderSearch();
   private final @Nullable SaslSession sasl;
   private final ConnectionQuota quota;
   private ClientContext client;
@@ -300,6 +301,7 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     boolean adopted = false;
     try {
       Request request = new Request(received, this, startedNs);
+      request.setLeaderSearchMs(leaderSearch.onRequest(request.api(), startedNs));
       started.add(request);
       if (request.api() != ApiKeys.PRODUCE) {
         startedOthers++;

@@ -60,6 +60,7 @@ public final class Request {
   private BooleanSupplier sendCondition = () -> true;
   private Consumer<ApiMessage> beforeResponse = response -> {};
   private Function<ApiMessage, List<Runnable>> prechecks = response -> List.of();
+  private long leaderSearchMs;
   private int frameUsers;
   private boolean suspended;
   private boolean blocksConnection;
@@ -86,7 +87,18 @@ public final class Request {
   }
 
   Request slice(ReceivedRequest part, RequestOwner owner) {
-    return new Request(part, owner, startedNs, spent);
+    Request slice = new Request(part, owner, startedNs, spent);
+    slice.leaderSearchMs = leaderSearchMs;
+    return slice;
+  }
+
+  void setLeaderSearchMs(long ms) {
+    leaderSearchMs = ms;
+  }
+
+  /** For Metadata and FindCoordinator: for how long the client has kept sending such requests. */
+  public long leaderSearchMs() {
+    return leaderSearchMs;
   }
 
   @Nullable RequestSlices slices() {

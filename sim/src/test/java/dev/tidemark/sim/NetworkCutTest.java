@@ -146,6 +146,31 @@ class NetworkCutTest {
     assertThat(pausesMs(clients, 8_000)[0]).isLessThan(6_000);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void clientsLeaveABrokerThatIsCutOffWithTheFollowerOfAnotherPartition(int seed)
+      throws IOException {
+    watched =
+        new WatchedCluster(
+            seed, List.of("broker", "broker", "broker", "broker", "broker", "controller"));
+    cluster = watched.cluster;
+    create(TOPIC, List.of(1, 3, 4));
+    create(Topic.GROUP_METADATA_TOPIC_NAME, List.of(1, 3, 4));
+    create("pair", List.of(1, 2));
+    List<RoutingClient> clients =
+        Arrays.stream(Work.values())
+            .map(one -> new RoutingClient(cluster, TOPIC, one, 20))
+            .toList();
+    watched.msUntil(() -> clients.stream().allMatch(one -> one.successes() > 2));
+
+    for (int other = 3; other <= 6; other++) {
+      cluster.network.cut(cluster.hostOf(1), cluster.hostOf(other));
+      cluster.network.cut(cluster.hostOf(2), cluster.hostOf(other));
+    }
+
+    assertThat(Arrays.stream(pausesMs(clients, 50_000))).allMatch(ms -> ms < 45_000);
+  }
+
   @Test
   void theMetadataOfABrokerThatIsCutOffDoesNotReferToIt() throws IOException {
     start(1, false);
@@ -195,6 +220,10 @@ class NetworkCutTest {
       assertThat(leadersOf(response, "stuck")).containsExactly(-1);
     }
     watched.msUntil(() -> served.successes() > successes);
+    for (int i = 0; i < 3; i++) {
+      watched.runForMs(6_000);
+      assertThat(leadersOf(cluster.metadata(1, "pair"), "pair")).containsExactly(1);
+    }
 
     cluster.node(4).start();
     watched.msUntil(() -> cluster.node(1).insight().mayServe());

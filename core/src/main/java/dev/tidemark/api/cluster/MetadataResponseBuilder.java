@@ -77,8 +77,8 @@ final class MetadataResponseBuilder {
   }
 
   /**
-   * A broker that is cut off also leaves itself out. Java's consumer would otherwise reconnect to
-   * fetch from its last leader, and then ask there again.
+   * A broker that sends a client elsewhere also leaves itself out. Java's consumer would otherwise
+   * reconnect to fetch from its last leader, and then ask there again.
    */
   private MetadataResponseData routed(MetadataResponseData response) {
     if (!wantsRecordedLeaders
