@@ -82,7 +82,10 @@ public final class FileSource implements AutoCloseable {
             "file",
             file.toString(),
             "topic",
-            topic);
+            topic,
+            // After a full batch, the task keeps the rest of its buffer until the file grows.
+            "batch.size",
+            "1000000");
     worker.herder().putConnectorConfig(topic, configs, false, created);
     created.get(2, TimeUnit.MINUTES);
   }
