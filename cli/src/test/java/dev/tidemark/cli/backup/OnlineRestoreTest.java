@@ -233,9 +233,11 @@ class OnlineRestoreTest extends WithBackedUpCluster {
 
     try (var producer = cluster.producer(Map.of())) {
       var held = producer.send(new ProducerRecord<>("t", "new"));
-      assertThat(backup("").requireSuccess().err()).contains("t is left out");
+      var incomplete = backup("");
       restore("--topic t").requireSuccess();
 
+      assertThat(incomplete.err()).contains("t is left out", "only an earlier copy");
+      assertThat(incomplete.exitCode()).isOne();
       assertThat(held.get().offset()).isEqualTo(records.size());
     }
     assertThat(cluster.read("t").subList(0, records.size())).isEqualTo(records);
