@@ -4,6 +4,7 @@ import dev.tidemark.env.Probe;
 import dev.tidemark.membership.Refusals;
 import dev.tidemark.network.Request;
 import org.apache.kafka.metadata.PartitionRegistration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps clients from staying at a leader that may have been replaced.
@@ -24,6 +25,9 @@ public final class LeaderRouting {
   private final int nodeId;
   private final Refusals refusals;
 
+  /** When a searching client last got a response under the lease; any shard may write it. */
+  private volatile @Nullable Long lastCurrentNs;
+
   public LeaderRouting(int nodeId, Refusals refusals) {
     this.nodeId = nodeId;
     this.refusals = refusals;
@@ -39,12 +43,24 @@ public final class LeaderRouting {
    * request for leaders, and returns true.
    */
   public boolean sendElsewhere(Request request) {
-    boolean isStuck = request.leaderSearchMs() > MAX_SEARCH_MS && refusals.mayBeOutdated();
-    if (!isStuck && !refusals.isCutOff()) {
+    if (!isStuck(request) && !refusals.isCutOff()) {
       return false;
     }
     Probe.CLIENT_SENT_ELSEWHERE.reached();
     request.closeAfterResponse("this broker may be cut off, so the client should ask another");
     return true;
+  }
+
+  /** A monitor asks often too, so the time in which the responses were current does not count. */
+  private boolean isStuck(Request request) {
+    if (!refusals.mayBeOutdated()) {
+      if (request.leaderSearchMs() > 0) {
+        lastCurrentNs = request.startedNs();
+      }
+      return false;
+    }
+    Long sinceNs = lastCurrentNs;
+    return request.leaderSearchMs() > MAX_SEARCH_MS
+        && (sinceNs == null || request.startedNs() - sinceNs > MAX_SEARCH_MS * 1_000_000);
   }
 }

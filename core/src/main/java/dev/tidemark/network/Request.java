@@ -529,7 +529,7 @@ public final class Request {
   }
 
   /** When the frame was fully received, on the monotonic clock. */
-  long startedNs() {
+  public long startedNs() {
     return startedNs;
   }
 

@@ -230,6 +230,21 @@ class NetworkCutTest {
     assertThat(leadersOf(cluster.metadata(1, "single"), "single")).containsExactly(1);
   }
 
+  @Test
+  void aClientThatAsksEverySecondIsNotSentElsewhereByAShortLapseOfTheLease() throws IOException {
+    watched = WatchedCluster.withOneVoter(1);
+    cluster = watched.cluster;
+    create("pair", List.of(1, 2));
+
+    for (int second = 0; second < 20; second++) {
+      if (second == 12) {
+        cluster.node(4).kill();
+      }
+      watched.runForMs(1_000);
+      assertThat(leadersOf(cluster.metadata(1, "pair"), "pair")).containsExactly(1);
+    }
+  }
+
   private static List<Integer> leadersOf(MetadataResponseData response, String topic) {
     return response.topics().find(topic).partitions().stream().map(one -> one.leaderId()).toList();
   }
