@@ -91,13 +91,13 @@ final class S3Credentials {
     boolean isChosen = true;
     List<String> sections = new ArrayList<>();
     for (String written : text.replace("\uFEFF", "").lines().toList()) {
-      String line = written.strip().replaceFirst("^export\\s+", "").replaceFirst("\\s+[#;].*", "");
+      String line = written.strip().replaceFirst("^export\\s+", "");
       String[] pair = line.split("\\s*=\\s*", 2);
       if (line.startsWith("[")) {
         isChosen = line.startsWith(profile);
-        sections.add(line);
+        sections.add(valueOf(line));
       } else if (isChosen && pair.length == 2) {
-        values.put(pair[0].toUpperCase(Locale.ROOT), pair[1].replaceAll("^([\"'])(.*)\\1$", "$2"));
+        values.put(pair[0].toUpperCase(Locale.ROOT), valueOf(pair[1]));
       }
     }
     return keys(
@@ -106,6 +106,13 @@ final class S3Credentials {
         sections.isEmpty() || sections.contains(profile)
             ? "give each a line NAME=VALUE, at the top or in " + profile
             : "set AWS_PROFILE to one of its sections: " + String.join(", ", sections));
+  }
+
+  /** Removes a comment after the value, and the quotes around it. */
+  private static String valueOf(String text) {
+    return text.matches("([\"']).*\\1(\\s+[#;].*)?")
+        ? text.replaceFirst("^([\"'])(.*?)\\1(\\s+[#;].*)?$", "$2")
+        : text.replaceFirst("\\s+[#;].*", "");
   }
 
   private static AwsCredentialsProvider webIdentity(S3Config config, Map<String, String> env)

@@ -133,7 +133,7 @@ class S3CredentialsTest {
     Path script =
         Files.writeString(
             dir.resolve("script"),
-            "export AWS_ACCESS_KEY_ID=id # backup\nexport AWS_SECRET_ACCESS_KEY=s\n");
+            "export AWS_ACCESS_KEY_ID=id # backup\nexport AWS_SECRET_ACCESS_KEY = #s\n");
     Path other =
         Files.writeString(
             dir.resolve("other"),

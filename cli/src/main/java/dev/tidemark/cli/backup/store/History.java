@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongUnaryOperator;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,14 +43,29 @@ final class History {
    * Only these can bring back a cluster that was wiped while its backups went on.
    */
   static Set<Integer> beforeTotalLoss(Generation newest, List<Summary> intact) {
-    Map<Integer, Long> deleted =
+    List<Integer> deletedCopies =
         newest.topics().stream()
             .filter(SavedTopic::wasDeleted)
-            .collect(Collectors.groupingBy(SavedTopic::generation, Collectors.counting()));
-    return intact.stream()
-        .filter(one -> one.topics > 0 && deleted.getOrDefault(one.number, 0L) == one.topics)
-        .map(Summary::number)
-        .collect(Collectors.toSet());
+            .map(SavedTopic::generation)
+            .toList();
+    return beforeTotalLoss(deletedCopies, newest.topics().size() - deletedCopies.size(), intact);
+  }
+
+  /** {@code deletedCopies} has the generation that last read each deleted topic. */
+  static Set<Integer> beforeTotalLoss(
+      List<Integer> deletedCopies, int liveTopics, List<Summary> intact) {
+    Set<Integer> pinned = new HashSet<>();
+    for (Summary one : intact) {
+      long own = deletedCopies.stream().filter(number -> number == one.number).count();
+      long later = deletedCopies.stream().filter(number -> number > one.number).count();
+      // A later run may have read some of its topics before they went too. Short-lived topics
+      // also add up, but leave most of the others alive.
+      boolean isSpread = own + later >= one.topics && 2L * liveTopics < one.topics;
+      if (own > 0 && (own == one.topics || isSpread)) {
+        pinned.add(one.number);
+      }
+    }
+    return pinned;
   }
 
   /**

@@ -108,4 +108,19 @@ class HistoryTest {
       assertThat(numbers).contains(last, lastComplete).hasSizeLessThanOrEqualTo(2 * 5 + 1);
     }
   }
+
+  @Test
+  void aWipeKeepsTheLastWholeGenerationEvenIfALaterRunReadSomeOfItsTopics() {
+    List<History.Summary> intact =
+        List.of(
+            new History.Summary(12, 12, true, true, 0),
+            new History.Summary(11, 11, false, true, 3),
+            new History.Summary(10, 10, true, true, 3),
+            new History.Summary(9, 9, true, true, 3));
+
+    assertThat(History.beforeTotalLoss(List.of(10, 11, 11), 0, intact)).containsExactly(10);
+    assertThat(History.beforeTotalLoss(List.of(9, 10, 11), 2, intact))
+        .as("short-lived topics")
+        .isEmpty();
+  }
 }
