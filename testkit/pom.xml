@@ -199,6 +199,7 @@
         <configuration>
           <parameter>
             <includes><include>dev.tidemark.testkit</include></includes>
+            <excludes><exclude>dev.tidemark.testkit.Tidemark#apply()</exclude></excludes>
           </parameter>
         </configuration>
       </plugin>

@@ -1,6 +1,8 @@
 package dev.tidemark.cli;
 
 import dev.tidemark.cli.acl.AclCommand;
+import dev.tidemark.cli.apply.ApplyCommand;
+import dev.tidemark.cli.apply.ExportCommand;
 import dev.tidemark.cli.backup.BackupCommand;
 import dev.tidemark.cli.backup.RestoreCommand;
 import dev.tidemark.cli.broker.BrokerCommand;
@@ -20,6 +22,7 @@ import dev.tidemark.cli.losttail.LostTailCommand;
 import dev.tidemark.cli.move.BalanceCommand;
 import dev.tidemark.cli.move.HealingCommand;
 import dev.tidemark.cli.node.FormatCommand;
+import dev.tidemark.cli.node.NodeLabelCommand;
 import dev.tidemark.cli.node.RandomUuidCommand;
 import dev.tidemark.cli.node.ServerCommand;
 import dev.tidemark.cli.quorum.QuorumCommand;
@@ -62,6 +65,8 @@ final class RootCommand implements Runnable {
           AclCommand.class,
           UserCommand.class,
           QuotaCommand.class,
+          ApplyCommand.class,
+          ExportCommand.class,
           LogDirsCommand.class,
           BrokerCommand.class,
           BalanceCommand.class,
@@ -80,7 +85,8 @@ final class RootCommand implements Runnable {
           LauncherCommand.Scenario.class,
           LauncherCommand.Sim.class,
           CompletionCommand.class,
-          RandomUuidCommand.class);
+          RandomUuidCommand.class,
+          NodeLabelCommand.class);
 
   @Spec CommandSpec spec = CommandSpec.create();
 

@@ -49,6 +49,7 @@ class ModulesTest {
       survey:    call contract
       link:      . call config net sasl survey tls
       diagnosis: call contract http metrics survey
+      declared:  call diagnosis
       records:   call http
       dashboard: call contract http records survey
       join:      . call fs
@@ -60,6 +61,7 @@ class ModulesTest {
       common:
       cluster:     common
       acl:         common
+      apply:       common cluster
       move:        common cluster
       broker:      common cluster move quorum
       config:      common cluster
@@ -84,8 +86,8 @@ class ModulesTest {
       failover:    common losttail
       health:      common cluster losttail
       verify:      common cluster health
-      .:           common acl backup broker config dev failover feature group health link losttail \
-                   move node quorum quota records topic transaction user verify
+      .:           common acl apply backup broker config dev failover feature group health link \
+                   losttail move node quorum quota records topic transaction user verify
       """;
 
   private static final String SIM =

@@ -1,5 +1,9 @@
 package dev.tidemark.testkit;
 
+import java.net.URISyntaxException;
+import java.net.URL;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +21,8 @@ record AnnotatedCluster(
     List<String> topicConfigs,
     List<String> racks,
     List<String> topics,
-    List<String> settings) {
+    List<String> settings,
+    String apply) {
   static AnnotatedCluster of(Tidemark annotation) {
     return new AnnotatedCluster(
         annotation.inMemory(),
@@ -31,7 +36,8 @@ record AnnotatedCluster(
         List.of(annotation.topicConfigs()),
         List.of(annotation.racks()),
         List.of(annotation.topics()),
-        List.of(annotation.settings()));
+        List.of(annotation.settings()),
+        annotation.apply());
   }
 
   TidemarkCluster start() {
@@ -55,7 +61,23 @@ record AnnotatedCluster(
     parse(settings, "settings").forEach(builder::setting);
     Map<String, String> configs = parse(topicConfigs, "topicConfigs");
     topics.forEach(topic -> builder.topic(topic, partitions, 0, configs));
+    if (!apply.isEmpty()) {
+      builder.apply(locate(apply));
+    }
     return builder.start();
+  }
+
+  private static Path locate(String file) {
+    URL resource = Thread.currentThread().getContextClassLoader().getResource(file);
+    try {
+      return Files.exists(Path.of(file))
+              || resource == null
+              || !resource.getProtocol().equals("file")
+          ? Path.of(file)
+          : Path.of(resource.toURI());
+    } catch (URISyntaxException e) {
+      throw new IllegalArgumentException(resource + " is not a file; give a path instead", e);
+    }
   }
 
   private static Map<String, String> parse(List<String> settings, String element) {

@@ -49,6 +49,12 @@ public @interface Tidemark {
   /** Configs of each of the {@link #topics}: {@code "cleanup.policy=compact"}. */
   String[] topicConfigs() default {};
 
+  /**
+   * A file of topics, users, ACLs and quotas, as a path or the name of a resource on the class
+   * path; see {@link TidemarkClusterBuilder#apply}.
+   */
+  String apply() default "";
+
   /** Configs for server.properties, such as {@code "num.partitions=3"}. */
   String[] settings() default {};
 

@@ -1,5 +1,6 @@
 package dev.tidemark.testkit;
 
+import dev.tidemark.testkit.spi.DeclaredFile;
 import dev.tidemark.testkit.spi.EngineNode;
 import dev.tidemark.testkit.spi.RequestFault;
 import dev.tidemark.testkit.spi.WithContent;
@@ -18,6 +19,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A Tidemark cluster inside a JVM test: production brokers on free loopback ports, with their data
@@ -36,6 +38,7 @@ import java.util.stream.IntStream;
 public final class TidemarkCluster implements AutoCloseable {
   private final ClusterNodes nodes;
   private final List<NewTopic> initialTopics;
+  private final @Nullable DeclaredFile file;
   private final ClusterView view;
   private final Disruptions disruptions;
   private final NodeLifecycle lifecycle;
@@ -43,7 +46,8 @@ public final class TidemarkCluster implements AutoCloseable {
   private volatile Duration timeout = Polling.DEFAULT_TIMEOUT;
   private boolean closed;
 
-  TidemarkCluster(ClusterNodes nodes, List<NewTopic> initialTopics) {
+  TidemarkCluster(ClusterNodes nodes, List<NewTopic> initialTopics, @Nullable DeclaredFile file) {
+    this.file = file;
     this.nodes = nodes;
     this.initialTopics = initialTopics;
     this.view = new ClusterView(nodes);
@@ -139,6 +143,14 @@ public final class TidemarkCluster implements AutoCloseable {
             await(topic.name(), partition, state -> state.replicas().size() == topic.replicas());
       }
     }
+    DeclaredFile declared = file;
+    if (declared != null) {
+      run(() -> declared.apply(clientProps(), nodes.brokers().size()));
+      for (String name : declared.topics()) {
+        awaitInSync(name, 1);
+        awaitInSync(name, call(() -> view.partitionCount(name)));
+      }
+    }
   }
 
   /**
@@ -146,6 +158,10 @@ public final class TidemarkCluster implements AutoCloseable {
    */
   public void createTopic(String name, int partitions, int replicas, Map<String, String> configs) {
     run(() -> nodes.any().createTopic(name, partitions, replicas, configs));
+    awaitInSync(name, partitions);
+  }
+
+  private void awaitInSync(String name, int partitions) {
     for (int partition = 0; partition < partitions; partition++) {
       PartitionState unused =
           await(name, partition, state -> call(() -> view.areRunningReplicasInSync(state)));

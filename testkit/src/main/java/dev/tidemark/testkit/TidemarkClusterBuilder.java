@@ -1,5 +1,6 @@
 package dev.tidemark.testkit;
 
+import dev.tidemark.testkit.spi.DeclaredFile;
 import dev.tidemark.testkit.spi.Engine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Configures and starts a {@link TidemarkCluster}. Each option returns this builder. */
@@ -50,6 +52,7 @@ public final class TidemarkClusterBuilder {
   private boolean inMemory;
   private @Nullable Path dataDir;
   private @Nullable SourceLink link;
+  private @Nullable Path declaredPath;
   private @Nullable List<String> users;
   private List<String> racks = List.of();
   private List<String> listeners = List.of();
@@ -161,15 +164,19 @@ public final class TidemarkClusterBuilder {
    * TidemarkClients} log in as {@code admin}.
    */
   public TidemarkClusterBuilder secure(String... userNames) {
-    for (String name : userNames) {
+    users = validUsers(List.of(userNames));
+    return this;
+  }
+
+  private static List<String> validUsers(List<String> names) {
+    for (String name : names) {
       if (!name.matches("\\w[\\w.@-]*")) {
         throw new IllegalArgumentException(
             "'%s' is not a valid name for a test user; use letters, digits and _ . @ -"
                 .formatted(name));
       }
     }
-    users = List.of(userNames);
-    return this;
+    return names;
   }
 
   /**
@@ -212,6 +219,16 @@ public final class TidemarkClusterBuilder {
   }
 
   /**
+   * Creates the topics and quotas of a file for {@code tidemark apply}, with at most one replica
+   * per broker. A {@link #secure} cluster also gets the file's ACLs, and its users with generated
+   * passwords; {@link TidemarkCluster#clientProps(String)} returns their configs.
+   */
+  public TidemarkClusterBuilder apply(Path file) {
+    declaredPath = file;
+    return this;
+  }
+
+  /**
    * Starts the cluster. Returns when all brokers are ready, and the topics have leaders and all
    * replicas in sync.
    *
@@ -230,6 +247,11 @@ public final class TidemarkClusterBuilder {
               .formatted(Member.NODES, Member.USERS));
     }
     Engine engine = EngineLoader.engine();
+    DeclaredFile file = declaredPath == null ? null : engine.readDeclared(declaredPath);
+    List<String> allUsers =
+        users == null || file == null
+            ? users
+            : Stream.concat(users.stream(), validUsers(file.users()).stream()).distinct().toList();
     try {
       requireFreePorts();
       Path dir = dataDir;
@@ -241,10 +263,10 @@ public final class TidemarkClusterBuilder {
       }
       var plan =
           new ClusterLayout.Plan(
-              brokers, voters, combined, port, racks, listeners, Map.copyOf(configs), users);
+              brokers, voters, combined, port, racks, listeners, Map.copyOf(configs), allUsers);
       ClusterNodes nodes =
           new ClusterNodes(engine, new ClusterLayout(plan, root, engine), dir == null);
-      TidemarkCluster cluster = new TidemarkCluster(nodes, initialTopics());
+      TidemarkCluster cluster = new TidemarkCluster(nodes, initialTopics(), file);
       try {
         nodes.start();
         if (!nodeConfigs

@@ -22,6 +22,8 @@ final class CommandPermissions {
       quota set, quota unset | alter-configs | |
       config describe | describe-configs | describe,describe-configs | describe-configs
       config set, config unset | alter-configs | describe,alter-configs | alter-configs
+      apply | describe,describe-configs,alter,alter-configs | |
+      export | describe,describe-configs | |
       topic create | | create |
       topic describe | | describe |
       topic alter | | alter,alter-configs |

@@ -53,6 +53,16 @@ public final class CommandException extends Exception {
     return new CommandException(ExitCodes.USAGE, message, null);
   }
 
+  /** The cluster differs from what the command was to compare it with. */
+  public static CommandException drift(String message) {
+    return new CommandException(ExitCodes.DRIFT, message, null);
+  }
+
+  /** A node cannot start until an operator acts. */
+  public static CommandException permanent(String message) {
+    return new CommandException(ExitCodes.PERMANENT, message, null);
+  }
+
   public int exitCode() {
     return exitCode;
   }

@@ -68,9 +68,16 @@ public final class DevCommand implements Callable<Integer> {
           "Mirror all topics and group offsets of another cluster: HOST:PORT, or a client's properties file with bootstrap.servers.")
   @Nullable String follow;
 
+  @Option(
+      names = "--apply",
+      paramLabel = "FILE",
+      description =
+          "Create the topics, users, ACLs and quotas of this file, as 'tidemark apply' does, with at most one replica per broker.")
+  @Nullable String apply;
+
   @Override
   public Integer call() throws CommandException {
     return DevRun.run(
-        new DevOptions(port, httpPort, dataDir, ephemeral, brokers, voters, secure, follow));
+        new DevOptions(port, httpPort, dataDir, ephemeral, brokers, voters, secure, follow, apply));
   }
 }

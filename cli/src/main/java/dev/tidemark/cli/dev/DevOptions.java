@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param voters how many of them are voters; null for the stored number, or one
  * @param secure whether to enable TLS, SCRAM users and ACLs
  * @param follow the source to mirror, as addresses or a properties file; null for none
+ * @param apply the file of topics, users, ACLs and quotas; null for none
  */
 public record DevOptions(
     int port,
@@ -23,7 +24,8 @@ public record DevOptions(
     int brokers,
     @Nullable Integer voters,
     boolean secure,
-    @Nullable String follow) {
+    @Nullable String follow,
+    @Nullable String apply) {
   static final int DEFAULT_PORT = 9092;
 
   /** Parses the common options without picocli. Returns null for any other option or syntax. */
@@ -50,6 +52,6 @@ public record DevOptions(
         return null;
       }
     }
-    return new DevOptions(port, null, dataDir, ephemeral, brokers, null, false, null);
+    return new DevOptions(port, null, dataDir, ephemeral, brokers, null, false, null, null);
   }
 }

@@ -56,6 +56,7 @@ public final class DevRun {
     if (options.httpPort() != null) {
       requirePort("--http-port", options.httpPort(), options.brokers());
     }
+    DevFile file = options.apply() == null ? null : new DevFile(options.apply());
     ServerLogging.dev();
     EphemeralDirectory tempDir = options.ephemeral() ? createTempDir() : null;
     Path dir;
@@ -72,11 +73,22 @@ public final class DevRun {
         tempDir.onStartupEnded();
       }
     }
-    if (link != null) {
-      link.create(security.adminProperties(run.ports().get(0)));
+    try {
+      if (file != null) {
+        file.apply(security.adminProperties(run.ports().get(0)), options);
+      }
+      if (link != null) {
+        link.create(security.adminProperties(run.ports().get(0)));
+      }
+    } catch (CommandException e) {
+      run.exitWith(e.exitCode());
+      throw e;
     }
     printReady(run.ports(), dir, security);
     DevHttp.announce(run.nodes(), security);
+    if (file != null) {
+      file.announce();
+    }
     if (link != null) {
       link.announce(); // last, since scripts read the ready line as the first one
     }

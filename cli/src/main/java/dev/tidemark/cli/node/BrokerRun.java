@@ -146,6 +146,11 @@ public final class BrokerRun {
     }
   }
 
+  /** Sets the exit code for a process that fails although its brokers run. */
+  public void exitWith(int code) {
+    exitCode = code;
+  }
+
   /** The shutdown hook. A clean shutdown exits with 0, whichever signal caused it. */
   private void stop() {
     try {

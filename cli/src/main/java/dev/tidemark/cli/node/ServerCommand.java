@@ -44,12 +44,26 @@ public final class ServerCommand implements Callable<Integer> {
           "With --form: a first user, 'SCRAM-SHA-256=[name=NAME,password=PASSWORD]'. Repeatable.")
   List<String> scram = new ArrayList<>();
 
+  @Option(
+      names = "--check",
+      description =
+          "Only validates the configs, with their key stores and logins, and starts nothing. Exits with 78 if a restart cannot help, and with 1 for other failures.")
+  boolean checks;
+
+  @Option(
+      names = "--require-formatted",
+      description =
+          "With --check: also fails if the node is not formatted, and neither forms nor joins a cluster.")
+  boolean requiresFormat;
+
   @Override
-  public Integer call() throws CommandException {
+  public Integer call() throws CommandException, InterruptedException {
     override(SupportedConfigs.TIDEMARK_FORM, form);
     override(SupportedConfigs.TIDEMARK_JOIN, join);
     override(SupportedConfigs.TIDEMARK_REPLACE, replace);
-    return ServerRun.run(options.toServerOptions(), scram);
+    return checks
+        ? ServerCheck.run(options.toServerOptions(), requiresFormat)
+        : ServerRun.run(options.toServerOptions(), scram);
   }
 
   private void override(ConfigDefinition<?> config, @Nullable String value) {

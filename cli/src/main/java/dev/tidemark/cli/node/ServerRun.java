@@ -79,7 +79,7 @@ public final class ServerRun {
     } catch (IOException e) {
       throw CommandException.failed(FailureText.of(e) + "; correct --config");
     } catch (InvalidConfigException e) {
-      throw CommandException.failed(FailureText.of(e));
+      throw CommandException.failed(FailureText.of(e), e);
     }
   }
 }

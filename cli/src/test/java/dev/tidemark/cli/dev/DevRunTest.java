@@ -96,6 +96,30 @@ class DevRunTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"1000", "7d"})
+  void aFileIsAppliedBeforeTheReadyLineOrFailsTheStart(String retention, @TempDir Path files)
+      throws Exception {
+    String yaml =
+        "{topics: {a: {replication-factor: 3, configs: {retention.ms: %s}}}, users: {bob: }}";
+    Path file = write(files.resolve("cluster.yaml"), yaml.formatted(retention));
+    Process dev = ephemeralDev("-XX:TieredStopAtLevel=1", "--brokers", "1", "--apply", "" + file);
+    try (BufferedReader said = dev.inputReader(UTF_8)) {
+      String line =
+          said.lines().filter(one -> one.matches("(Applied|tidemark):.*")).findFirst().get();
+      if (retention.equals("7d")) {
+        assertThat(line).contains("topic a", "7d");
+        assertThat(dev.waitFor()).isOne();
+      } else {
+        assertThat(line).contains("Changes: 1.", "need --secure");
+        dev.destroy();
+        assertThat(dev.waitFor()).isZero();
+      }
+    } finally {
+      dev.destroyForcibly();
+    }
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"", "broker-1/meta.properties", "broker-2", "broker-3/.lock"})
   void aSignalBeforeTheBrokersAreReadyLeavesNoTemporaryDirectory(String place) throws Exception {
     Process dev = ephemeralDev("-XX:TieredStopAtLevel=1");

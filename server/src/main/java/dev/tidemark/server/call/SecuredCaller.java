@@ -203,7 +203,8 @@ final class SecuredCaller implements Caller {
         return new AuthenticationException(
             "authentication failed: "
                 + cause.getMessage()
-                + ". Check sasl.mechanism and sasl.jaas.config.");
+                + ". Check sasl.mechanism and sasl.jaas.config.",
+            cause);
       }
       return switch (end.state()) {
         case NOT_CONNECTED -> new ConnectException("Connection refused");

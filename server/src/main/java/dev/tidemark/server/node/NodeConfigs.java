@@ -57,7 +57,8 @@ public final class NodeConfigs {
    *
    * @param environment empty to ignore environment variables
    * @param root the file system's root, below which the images' scripts look for secrets
-   * @throws InvalidConfigException naming the variable, or the file and line
+   * @throws InvalidConfigException naming the variable, or the file and line. It has a cause only
+   *     if a config provider has failed, which may pass.
    */
   public NodeConfigs(
       Path file, Map<String, String> environment, Map<String, String> overrides, Path root)
@@ -75,6 +76,12 @@ public final class NodeConfigs {
     BrokerConfig config;
     try {
       resolvePlaceholders();
+    } catch (InvalidConfigException e) {
+      var explained = new InvalidConfigException(origins.explain(e));
+      explained.initCause(new IOException("a placeholder cannot be resolved"));
+      throw explained;
+    }
+    try {
       applyImageRules();
       StoredConfigs.missingIn(values())
           .forEach((key, value) -> all.put(key, new ConfigEntry(value, "the log directory")));

@@ -11,6 +11,7 @@ import dev.tidemark.server.fs.FileDirectory;
 import dev.tidemark.server.node.BrokerProcess;
 import dev.tidemark.server.node.FormatOptions;
 import dev.tidemark.server.node.LocalSecurity;
+import dev.tidemark.testkit.spi.DeclaredFile;
 import dev.tidemark.testkit.spi.Engine;
 import dev.tidemark.testkit.spi.EngineNode;
 import java.io.IOException;
@@ -87,6 +88,11 @@ public final class EmbeddedEngine implements Engine {
   public Map<String, String> clientConfigs(Path directory, String user) {
     return requireNonNull(secured.get(directory.toAbsolutePath()), "the cluster is closed")
         .clientConfigs(user);
+  }
+
+  @Override
+  public DeclaredFile readDeclared(Path file) {
+    return EmbeddedFile.read(file);
   }
 
   @Override

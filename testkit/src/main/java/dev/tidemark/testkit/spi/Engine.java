@@ -44,6 +44,13 @@ public interface Engine {
   /** A user's client configs for a directory that {@link #secure} has prepared. */
   Map<String, String> clientConfigs(Path directory, String user);
 
+  /**
+   * Reads a file in the format of {@code tidemark apply}.
+   *
+   * @throws IllegalArgumentException if it cannot be read, or has a mistake
+   */
+  DeclaredFile readDeclared(Path file);
+
   /** Returns a warning for each key that is neither a Tidemark nor a Kafka config. */
   List<String> unknownKeys(Map<String, String> configs);
 

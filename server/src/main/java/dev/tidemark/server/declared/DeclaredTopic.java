@@ -1,0 +1,36 @@
+package dev.tidemark.server.declared;
+
+import dev.tidemark.metadata.CommitConfig;
+import dev.tidemark.metadata.TidemarkTopicKeys;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A topic.
+ *
+ * @param partitions null for the broker's default, or whatever an existing topic has
+ * @param replicationFactor likewise
+ * @param configs the configs that are set on the topic itself
+ */
+public record DeclaredTopic(
+    @Nullable Integer partitions,
+    @Nullable Integer replicationFactor,
+    Map<String, String> configs) {
+
+  /** Whether a link, a move, a restore or the controller sets this config, and never a file. */
+  static boolean isManagedConfig(String key) {
+    return TidemarkTopicKeys.isGuarded(key)
+        || key.equals(CommitConfig.DRAINING)
+        || key.endsWith(".replication.throttled.replicas");
+  }
+
+  DeclaredTopic fittedTo(int brokers) {
+    if (replicationFactor == null || replicationFactor <= brokers) {
+      return this;
+    }
+    Map<String, String> fitted = new LinkedHashMap<>(configs);
+    fitted.remove(CommitConfig.SLACK); // it needs the replicas that are missing
+    return new DeclaredTopic(partitions, brokers, fitted);
+  }
+}

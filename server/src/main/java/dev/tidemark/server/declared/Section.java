@@ -1,0 +1,15 @@
+package dev.tidemark.server.declared;
+
+import org.apache.kafka.clients.admin.Admin;
+
+/** The requests that bring one section of the file into effect. Each reports what was rejected. */
+interface Section {
+  /** Asks the cluster whether it would accept the changes, where Kafka has a request for that. */
+  default void validate(Admin admin, Problems problems)
+      throws DeclarationException, InterruptedException {}
+
+  /** Adds and changes. */
+  void put(Admin admin, Problems problems) throws DeclarationException, InterruptedException;
+
+  void delete(Admin admin, Problems problems) throws DeclarationException, InterruptedException;
+}

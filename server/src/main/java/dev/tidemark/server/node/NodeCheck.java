@@ -1,0 +1,53 @@
+package dev.tidemark.server.node;
+
+import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.config.InvalidConfigException;
+import dev.tidemark.logdir.LogDirIdentity;
+import dev.tidemark.quorum.ExclusionMarker;
+import dev.tidemark.server.fs.FileDirectory;
+import dev.tidemark.server.tls.NodeTls;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * Finds out whether a node could start, without starting it. It opens no port and changes no file,
+ * so the node may be running.
+ */
+public final class NodeCheck {
+  private NodeCheck() {}
+
+  /**
+   * Loads the key stores and login modules that the configs name.
+   *
+   * @throws InvalidConfigException for the first that cannot be used
+   */
+  public static void requireCredentials(BrokerConfig config) throws InterruptedException {
+    NodeTls unusedTls = new NodeTls(config);
+    NodeLinks unusedLinks = new NodeLinks(config);
+    NodeSasl sasl = new NodeSasl(config, 1);
+    try {
+      sasl.open();
+    } finally {
+      sasl.close();
+    }
+  }
+
+  public static boolean isFormatted(BrokerConfig config) {
+    return config.logDirs().stream()
+        .anyMatch(dir -> Files.exists(Path.of(dir, LogDirIdentity.FILE)));
+  }
+
+  /** Says why the node must not start on its data, whatever the other nodes do. */
+  public static Optional<String> reasonToStayOut(BrokerConfig config) {
+    Path first = Path.of(config.logDirs().get(0));
+    try {
+      return Files.isDirectory(first)
+          ? ExclusionMarker.read(new FileDirectory(first))
+          : Optional.empty();
+    } catch (IOException e) {
+      return Optional.empty(); // the node reports a failed disk better, and it may recover
+    }
+  }
+}
