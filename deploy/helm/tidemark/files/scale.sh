@@ -1,25 +1,7 @@
 # shellcheck shell=sh
 # scale.sh retire|balance: the hooks before and after an upgrade to $REPLICAS pods. They ask the cluster what is left
 # to do, so they can be repeated, and need neither the earlier values nor the Kubernetes API.
-set -eu
-export TIDEMARK_COMMAND_CONFIG=/tmp/client.properties
-printf '%s\n' "$CLIENT_CONFIGS" > "$TIDEMARK_COMMAND_CONFIG"
 start_timeout_s=1800 # as long as the startup probe waits
-
-fail() {
-  echo "tidemark: $*" >&2
-  exit 1
-}
-
-# within SECONDS COMMAND...: repeats the command until it succeeds.
-within() {
-  deadline=$(($(date +%s) + $1))
-  shift
-  until "$@"; do
-    [ "$(date +%s)" -lt "$deadline" ] || return 1
-    sleep 2
-  done
-}
 
 list_brokers() {
   brokers=$(tidemark broker list)
@@ -67,7 +49,7 @@ retire() {
   last=${staying##* }
   if [ "$REQUIRE_IN_SYNC" = true ] && ! in_sync "$last" && ! within "$SYNC_TIMEOUT_S" now_in_sync "$last"; then
     fail "restarting a pod could cost the quorum or min ISR while these are down or not in sync: $behind." \
-      "Wait for them, or set hooks.requireInSync=false if this upgrade repairs them"
+      "Wait for them. If this change repairs them, add --set hooks.requireInSync=false to an upgrade, or --no-hooks to a rollback"
   fi
 
   [ -n "$leaving" ] || return 0
@@ -90,9 +72,20 @@ find_underused() {
     END { for (id = 0; id < pods; id++) if ((id in count) && 2 * count[id] * serving <= total) print id }')
 }
 
+# Only empty volumes get them at their start, so a cluster that ran without logins has no users, and no ACLs either.
+add_first_users() {
+  [ -f /tmp/adding ] || access=$(tidemark export --only users,acls) || return 1
+  case $access in *SCRAM* | *principal:*) return ;; esac
+  : > /tmp/adding
+  for file in /etc/tidemark/scram/*; do
+    [ ! -f "$file" ] || tidemark user set --mechanism SCRAM-SHA-512 --password-file "$file" -- "${file##*/}" || return 1
+  done
+}
+
 balance() {
   within "$start_timeout_s" new_pods_serve || fail "not all $REPLICAS pods have started; see their logs, and upgrade again"
   # A rolling update may be under way, so any call can fail.
+  [ ! -d /etc/tidemark/scram ] || within 60 add_first_users || fail "the first users could not be created"
   within 60 find_underused
   needed=false
   for id in $underused; do

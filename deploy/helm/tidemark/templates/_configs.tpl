@@ -24,6 +24,9 @@
   "authorizer.class.name" "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
   "super.users" (printf "User:%s" (join ";User:" (prepend .Values.scram.superUsers .Values.tls.subject)))) }}
 {{- end }}
+{{- if .Values.external.type }}
+{{- $_ := set $configs "listener.security.protocol.map" (printf "%s,EXTERNAL:%s" (get $configs "listener.security.protocol.map") (ternary "PLAINTEXT" "SASL_SSL" .Values.plaintext)) }}
+{{- end }}
 {{- $own := concat (keys $configs) (list "node.id" "broker.id" "log.dir" "process.roles" "listeners" "advertised.listeners" "controller.quorum.bootstrap.servers" "tidemark.form" "tidemark.join") }}
 {{- $configs = set $configs "log.segment.bytes" (include "tidemark.segmentBytes" .) }}
 {{- range $key, $value := .Values.config }}
@@ -41,6 +44,13 @@
 {{- end }}
 {{- $configs = set $configs $key $text }}
 {{- end }}
+{{- /* Clients outside must get what protects those inside. */}}
+{{- range $key := ternary (keys $configs | sortAlpha) list (not (not .Values.external.type)) }}
+{{- $external := regexReplaceAll `(?i)^listener\.name\.clients\.` $key "listener.name.external." }}
+{{- if not (hasKey $configs $external) }}
+{{- $_ := set $configs $external (get $configs $key) }}
+{{- end }}
+{{- end }}
 {{- range $key, $value := $configs }}
 {{ $key }}={{ $value | replace "\\" "\\\\" | replace "\n" "\\n" | replace "\r" "\\r" | replace "\u0085" "\\u0085" | replace "\u2028" "\\u2028" | replace "\u2029" "\\u2029" }}
 {{- end }}
@@ -54,7 +64,36 @@
 {{- end }}
 {{- end }}
 
-{{/* The hooks connect as a node does. */}}
+{{/* A pod's server.properties; takes the root context and the ordinal. files/configure.sh adds the rack and EXTERNAL. */}}
+{{- define "tidemark.podConfigs" -}}
+{{- $id := last . }}
+{{- with first . }}
+{{- $host := include "tidemark.host" (list . $id) }}
+{{- $votes := lt $id (int .Values.controllers) }}
+{{- $controllers := include "tidemark.controllers" (list . 9093) -}}
+node.id={{ $id }}
+process.roles=broker{{ if $votes }},controller{{ end }}
+listeners=CLIENTS://:9092,NODES://:9094{{ if $votes }},CONTROLLER://:9093{{ end }}
+advertised.listeners=CLIENTS://{{ $host }}:9092,NODES://{{ $host }}:9094{{ if $votes }},CONTROLLER://{{ $host }}:9093{{ end }}
+{{ include "tidemark.sharedConfigs" . | trim }}
+controller.quorum.bootstrap.servers={{ $controllers }}
+{{- if not (include "tidemark.isFormatted" (list . $id)) }}
+tidemark.{{ ternary "form" "join" (and $votes (not .Values.clusterId) (ne (toString .Values.bootstrap) "false")) }}={{ $controllers }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/*
+Not empty if a pod's empty volume is formatted with the clusterId; takes the root context and the ordinal. After the
+bootstrap it joins instead, since only that gives a controller its vote.
+*/}}
+{{- define "tidemark.isFormatted" -}}
+{{- $root := first . }}
+{{- $isOnlyController := and (eq (last .) 0) (eq (int $root.Values.controllers) 1) }}
+{{- if and $root.Values.clusterId (or $root.Values.bootstrap $isOnlyController (include "tidemark.isOldImage" $root)) }}true{{ end }}
+{{- end }}
+
+{{/* Commands in pods and Jobs connect as a node does. */}}
 {{- define "tidemark.clientConfigs" -}}
 bootstrap.servers={{ include "tidemark.controllers" (list . 9094) }}
 {{- if not .Values.plaintext }}
@@ -67,12 +106,7 @@ security.protocol=SSL
 
 {{/* Only whole segments are deleted, so a volume must hold many: 1/128 of it, from 8 MiB to 1 GiB. */}}
 {{- define "tidemark.segmentBytes" -}}
-{{- $unit := regexFind "[A-Za-z]+$" .Values.storage.size }}
-{{- $bytes := trimSuffix $unit .Values.storage.size | float64 }}
-{{- range until (get (dict "K" 1 "M" 2 "G" 3 "T" 4 "P" 5 "E" 6) (trunc 1 $unit | upper) | int) }}
-{{- $bytes = mulf $bytes (ternary 1024 1000 (hasSuffix "i" $unit)) }}
-{{- end }}
-{{- divf $bytes 128 | minf 1073741824 | maxf 8388608 | int64 }}
+{{- divf (include "tidemark.bytes" .Values.storage.size) 128 | minf 1073741824 | maxf 8388608 | int64 }}
 {{- end }}
 
 {{/* The first voters. A directory id is 16 bytes in Base64, derived so that all pods agree. */}}

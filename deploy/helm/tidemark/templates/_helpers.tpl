@@ -19,13 +19,16 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- regexFind `^v?0\.[12]\.` (.Values.image.tag | default "") }}
 {{- end }}
 
+{{- define "tidemark.labels" -}}
+{{ include "tidemark.selector" . }}
+app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+{{- end }}
+
 {{- define "tidemark.metadata" -}}
 name: {{ include "tidemark.name" . }}
 namespace: {{ .Release.Namespace | quote }}
-labels:
-  {{- include "tidemark.selector" . | nindent 2 }}
-  app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
-  app.kubernetes.io/managed-by: {{ .Release.Service }}
+labels: {{- include "tidemark.labels" . | nindent 2 }}
 {{- end }}
 
 {{/* A pod's host name; takes the root context and the ordinal. */}}
@@ -35,95 +38,55 @@ labels:
 {{- printf "%s-%d.%s.%s.svc.%s" $name (last .) $name $root.Release.Namespace $root.Values.clusterDomain }}
 {{- end }}
 
-{{- define "tidemark.validate" -}}
-{{- if and (not .Values.clusterId) (include "tidemark.isOldImage" .) }}
-{{- fail "an image before 0.3 needs clusterId; set it to the output of 'tidemark random-uuid'" }}
-{{- end }}
-{{- if and (not .Values.clusterId) (lt (min .Values.replicas .Values.controllers) 2) }}
-{{- fail "a single controller cannot tell a new volume from a lost one; for a new cluster, set controllers=1, bootstrap=true, and clusterId to the output of 'tidemark random-uuid'" }}
-{{- end }}
-{{- if and .Values.clusterId .Release.IsInstall (not (kindIs "bool" .Values.bootstrap)) }}
-{{- fail "set bootstrap=true for a new cluster, or bootstrap=false if its volumes exist" }}
-{{- end }}
-{{- if and .Values.clusterId (gt (int .Values.controllers) (int .Values.replicas)) }}
-{{- fail "with a clusterId, replicas must be at least controllers" }}
-{{- end }}
-{{- range $key, $_ := include "tidemark.selector" . | fromYaml }}
-{{- if hasKey ($.Values.podLabels | default dict) $key }}
-{{- fail (printf "the chart selects its pods by %s; remove it from podLabels" $key) }}
-{{- end }}
-{{- end }}
-{{- if and .Values.plaintext (or .Values.tls.secretName .Values.scram.secretName) }}
-{{- fail "plaintext=true would ignore tls.secretName and scram.secretName; remove it or them" }}
-{{- end }}
-{{- if not (or .Values.plaintext (and .Values.tls.secretName .Values.scram.secretName)) }}
-{{- fail "set tls.secretName and scram.secretName, or plaintext=true for a cluster that is open to all pods" }}
-{{- end }}
-{{- if or (not .Values.tls.subject) (regexMatch `^/|;|[^\\], | = ` .Values.tls.subject) }}
-{{- fail "write tls.subject like CN=tidemark,O=shop, as 'openssl x509 -noout -subject -nameopt RFC2253' prints it" }}
-{{- end }}
-{{- range .Values.scram.superUsers }}
-{{- if regexMatch "^$|^User:|[;,]" . }}
-{{- fail (printf "scram.superUsers has %q; list one name per item, without User:" .) }}
+{{/*
+Completes the values, and comes first in every template. With --reuse-values, a release of an earlier chart has no
+defaults for the values that were added since.
+*/}}
+{{- define "tidemark.values" -}}
+{{- $isReused := not (and (hasKey .Values "trial") (hasKey .Values "restore")) }}
+{{- range $key, $defaults := dict "hooks" dict "apply" dict "external" dict "rack" dict "backup" dict "restore" dict "metrics" dict "serviceAccount" dict
+  "podSecurityContext" (dict "runAsNonRoot" true "runAsUser" 1000 "runAsGroup" 1000 "fsGroup" 1000 "fsGroupChangePolicy" "OnRootMismatch" "seccompProfile" (dict "type" "RuntimeDefault"))
+  "securityContext" (dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true "capabilities" (dict "drop" (list "ALL"))) }}
+{{- $given := get $.Values $key }}
+{{- if not (kindIs "map" $given) }}
+{{- $_ := set $.Values $key $defaults }}
+{{- else if $isReused }}
+{{- range $field, $default := $defaults }}
+{{- $_ := set $given $field (ternary (get $given $field) $default (hasKey $given $field)) }}
 {{- end }}
 {{- end }}
-{{- if and (eq (toString (get .Values.config "ssl.client.auth")) "required") (not (hasKey .Values.config "listener.name.http.ssl.client.auth")) }}
-{{- fail "ssl.client.auth=required would lock out the probes and not apply to clients; set listener.name.clients.ssl.client.auth" }}
 {{- end }}
-{{- range .Values.env }}
-{{- if and (hasPrefix "KAFKA_" .name) (not (contains (printf ":%s}" .name) (toJson $.Values.config))) }}
-{{- fail (printf "the pods would ignore %s; set configs in config, and JVM options in TIDEMARK_JVM_OPTS or TIDEMARK_HEAP_OPTS" .name) }}
+{{- if .Values.trial }}
+{{- if not (has (int .Values.replicas) (list 1 3)) }}
+{{- fail "a trial has one pod; to grow it, set trial=false and plaintext=true" }}
+{{- end }}
+{{- $id := printf "%s/%s" .Release.Namespace .Release.Name | sha256sum | trunc 21 | printf "%sA" }}
+{{- range $key, $value := dict "replicas" 1 "controllers" 1 "minReadySeconds" 0 "bootstrap" (ne (toString .Values.bootstrap) "false") "clusterId" (.Values.clusterId | default $id) "plaintext" (not (or .Values.tls.secretName .Values.scram.secretName)) }}
+{{- $_ := set $.Values $key $value }}
 {{- end }}
 {{- end }}
 {{- end }}
 
-{{/* What the pods of nodes and of hooks share. */}}
-{{- define "tidemark.pod" -}}
-automountServiceAccountToken: false
-enableServiceLinks: false
-securityContext:
-  runAsNonRoot: true
-  runAsUser: 1000
-  runAsGroup: 1000
-  fsGroup: 1000
-  fsGroupChangePolicy: OnRootMismatch
-  seccompProfile: { type: RuntimeDefault }
-imagePullSecrets: {{- toYaml .Values.image.pullSecrets | nindent 2 }}
-nodeSelector: {{- toYaml .Values.nodeSelector | nindent 2 }}
-tolerations: {{- toYaml .Values.tolerations | nindent 2 }}
+{{/* A quantity such as 10Gi as a number. */}}
+{{- define "tidemark.bytes" -}}
+{{- $unit := regexFind "[A-Za-z]+$" . }}
+{{- $bytes := trimSuffix $unit . | float64 }}
+{{- if eq $unit "m" }}
+{{- /* Kubernetes stores 1.2Ti in thousandths. */}}
+{{- $bytes = divf $bytes 1000 }}
+{{- $unit = "" }}
+{{- end }}
+{{- range until (get (dict "K" 1 "M" 2 "G" 3 "T" 4 "P" 5 "E" 6) (trunc 1 $unit | upper) | int) }}
+{{- $bytes = mulf $bytes (ternary 1024 1000 (hasSuffix "i" $unit)) }}
+{{- end }}
+{{- $bytes | int64 }}
 {{- end }}
 
-{{- define "tidemark.volumes" -}}
-- { name: tmp, emptyDir: { medium: Memory, sizeLimit: 64Mi } }
-{{- if not .Values.plaintext }}
-# The mode is 0440.
-- { name: tls, secret: { secretName: {{ .Values.tls.secretName | quote }}, defaultMode: 288 } }
-{{- end }}
+{{/* Empty for the namespace's default. */}}
+{{- define "tidemark.serviceAccount" -}}
+{{- .Values.serviceAccount.name | default (ternary (include "tidemark.name" .) "" (or .Values.serviceAccount.create .Values.serviceAccount.annotations .Values.rack.nodeLabel | empty | not)) }}
 {{- end }}
 
-{{- define "tidemark.image" -}}
-image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
-imagePullPolicy: {{ .Values.image.pullPolicy }}
-securityContext:
-  allowPrivilegeEscalation: false
-  readOnlyRootFilesystem: true
-  capabilities: { drop: [ALL] }
-{{- end }}
-
-{{- define "tidemark.container" -}}
-{{ include "tidemark.image" . }}
-env:
-  - name: POD_NAME
-    valueFrom: { fieldRef: { fieldPath: metadata.name } }
-  {{- with .Values.env }}
-  {{- toYaml . | nindent 2 }}
-  {{- end }}
-resources: {{- toYaml .Values.resources | nindent 2 }}
-volumeMounts:
-  - { name: data, mountPath: /var/lib/tidemark }
-  - { name: tmp, mountPath: /tmp }
-  - { name: nodes, mountPath: /etc/tidemark/nodes, readOnly: true }
-  {{- if not .Values.plaintext }}
-  - { name: tls, mountPath: /etc/tidemark/tls, readOnly: true }
-  {{- end }}
+{{- define "tidemark.fileChecksum" -}}
+{{- list .Values.apply.file .Values.apply.args | toJson | sha256sum }}
 {{- end }}

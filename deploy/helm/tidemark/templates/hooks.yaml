@@ -1,68 +1,72 @@
-{{- /* With --reuse-values, a release of the chart 0.2 has no defaults for hooks. */}}
-{{- $hooks := .Values.hooks | default dict }}
-{{- if and (dig "enabled" true $hooks) (not (include "tidemark.isOldImage" .)) }}
-{{- range $step, $events := dict "retire" "pre-upgrade,pre-rollback" "balance" "post-upgrade,post-rollback" }}
-{{- with $ }}
+{{- include "tidemark.values" . }}
+{{- if and (dig "enabled" true .Values.hooks) (not (include "tidemark.isOldImage" .)) }}
+{{- $env := list }}
+{{- range $name, $value := dict
+  "REPLICAS" .Values.replicas
+  "CONTROLLERS" .Values.controllers
+  "CLUSTER_DOMAIN" .Values.clusterDomain
+  "FORMATS_VOTERS" (and .Values.clusterId .Values.bootstrap)
+  "FIRST_LEAVING_HOST" (include "tidemark.host" (list . (int .Values.replicas)))
+  "REQUIRE_IN_SYNC" (dig "requireInSync" true .Values.hooks)
+  "SYNC_TIMEOUT_S" (dig "syncTimeoutSeconds" 60 .Values.hooks | int)
+  "FILE_CHECKSUM" (include "tidemark.fileChecksum" .)
+  "THROTTLE" (dig "throttle" "" .Values.hooks) }}
+{{- $env = append $env (dict "name" $name "value" (toString $value)) }}
+{{- end }}
+
+{{- $check := dict "name" "check" "script" "check" "events" "pre-upgrade" "weight" -1 "isEarly" true
+  "files" (dict "server.properties" (include "tidemark.podConfigs" (list . 0))) }}
+{{- $volumes := list (dict "name" "running" "configMap" (dict "name" (include "tidemark.name" .) "optional" true)) }}
+{{- range deepCopy (.Values.extraVolumes | default list) }}
+{{- /* The Job must not wait for a claim that a node holds, or for an object that this upgrade creates. */}}
+{{- if or .secret .configMap }}
+{{- $_ := set (or .secret .configMap) "optional" true }}
+{{- end }}
+{{- $volumes = append $volumes (ternary (dict "name" .name "emptyDir" dict) . (hasKey . "persistentVolumeClaim")) }}
+{{- end }}
+{{- $_ := set $check "volumes" $volumes }}
+{{- $_ = set $check "mounts" (append (.Values.extraVolumeMounts | default list) (dict "name" "running" "mountPath" "/etc/tidemark/running")) }}
+
+{{- $balance := dict "name" "balance" "script" "scale" "args" (list "balance") "events" "post-upgrade,post-rollback" "weight" 0 }}
+{{- if not .Values.plaintext }}
+{{- $_ = set $balance "volumes" (list (dict "name" "scram" "secret" (dict "secretName" .Values.scram.secretName "defaultMode" 288))) }}
+{{- $_ = set $balance "mounts" (list (dict "name" "scram" "mountPath" "/etc/tidemark/scram")) }}
+{{- end }}
+{{- $jobs := list $check (dict "name" "retire" "script" "scale" "args" (list "retire") "events" "pre-upgrade,pre-rollback" "weight" 0 "isEarly" true) $balance }}
+
+{{- if and .Values.apply.file (not .Values.restore.from) }}
+{{- $text := ternary .Values.apply.file (toJson .Values.apply.file) (kindIs "string" .Values.apply.file) }}
+{{- if gt (len $text) 200000 }}
+{{- fail "apply.file is over 200 kB, which a pod cannot carry; run 'tidemark apply' from your pipeline instead" }}
+{{- end }}
+{{- /* The Job logs in with a certificate, and so cannot compare passwords. A rollback does not apply an older file. */}}
+{{- $args := concat (ternary (list "--fit") list (not (not .Values.trial))) (.Values.apply.args | default list) }}
+{{- $apply := dict "name" "apply" "script" "apply" "events" "post-install,post-upgrade" "weight" 1 "files" dict }}
+{{- range $job := list $check $apply }}
+{{- $_ := set $job.files "cluster.yaml" $text }}
+{{- $_ = set $job "args" $args }}
+{{- with $.Values.apply.secretName }}
+{{- $_ = set $job "args" (append $args "--set-passwords") }}
+{{- $_ = set $job "envFrom" (list (dict "secretRef" (dict "name" . "optional" (not (not $job.isEarly))))) }}
+{{- end }}
+{{- end }}
+{{- $jobs = append $jobs $apply }}
+{{- end }}
+
+{{- range $job := $jobs }}
 ---
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: {{ include "tidemark.name" . }}-{{ $step }}
-  namespace: {{ .Release.Namespace | quote }}
-  labels: {{- include "tidemark.hookLabels" . | nindent 4 }}
+  name: {{ include "tidemark.name" $ }}-{{ .name }}
+  namespace: {{ $.Release.Namespace | quote }}
+  labels: {{- include "tidemark.hookLabels" $ | nindent 4 }}
   annotations:
-    helm.sh/hook: {{ $events }}
+    helm.sh/hook: {{ .events }}
+    helm.sh/hook-weight: {{ .weight | quote }}
     # A failed Job stays, for its log.
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
     helm.sh/hook-output-log-policy: hook-failed
-spec:
-  backoffLimit: 0
-  template:
-    metadata:
-      labels:
-        {{- include "tidemark.hookLabels" . | nindent 8 }}
-        {{- with .Values.podLabels }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
-      annotations: {{- toYaml $hooks.podAnnotations | nindent 8 }}
-    spec:
-      restartPolicy: Never
-      # As process 1, the shell ignores SIGTERM. Each of its steps can be interrupted.
-      terminationGracePeriodSeconds: 1
-      {{- include "tidemark.pod" . | nindent 6 }}
-      affinity: {{- pick (.Values.affinity | default dict) "nodeAffinity" | toYaml | nindent 8 }}
-      containers:
-        - name: {{ $step }}
-          # Inline, because before the upgrade the ConfigMap is the old one, or does not exist.
-          command:
-            - sh
-            - -c
-            - | {{- .Files.Get "files/scale.sh" | trim | nindent 14 }}
-            - scale.sh
-            - {{ $step }}
-          {{- include "tidemark.image" . | nindent 10 }}
-          env:
-            {{- range .Values.env }}
-            {{- /* Placeholders may need these, but a server's JVM options do not suit a command. */}}
-            {{- if not (regexMatch "^TIDEMARK_.*_OPTS$" .name) }}
-            - {{ toJson . }}
-            {{- end }}
-            {{- end }}
-            - { name: TIDEMARK_HEAP_OPTS, value: -XX:MaxRAMPercentage=60 }
-            - { name: NAME, value: {{ include "tidemark.name" . | quote }} }
-            - { name: REPLICAS, value: {{ .Values.replicas | quote }} }
-            - { name: FIRST_LEAVING_HOST, value: {{ include "tidemark.host" (list . (int .Values.replicas)) | quote }} }
-            - { name: REQUIRE_IN_SYNC, value: {{ dig "requireInSync" true $hooks | quote }} }
-            - { name: SYNC_TIMEOUT_S, value: {{ dig "syncTimeoutSeconds" 60 $hooks | int | quote }} }
-            - { name: THROTTLE, value: {{ dig "throttle" "" $hooks | quote }} }
-            - { name: CLIENT_CONFIGS, value: {{ include "tidemark.clientConfigs" . | replace "$$" "$$$$" | quote }} }
-          resources: {{- $hooks.resources | default .Values.resources | toYaml | nindent 12 }}
-          volumeMounts:
-            - { name: tmp, mountPath: /tmp }
-            {{- if not .Values.plaintext }}
-            - { name: tls, mountPath: /etc/tidemark/tls, readOnly: true }
-            {{- end }}
-      volumes: {{- include "tidemark.volumes" . | nindent 8 }}
-{{- end }}
+spec: {{- include "tidemark.job" (set (set $job "root" $) "env" $env) | nindent 2 }}
 {{- end }}
 {{- end }}

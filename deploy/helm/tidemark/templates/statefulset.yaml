@@ -1,3 +1,4 @@
+{{- include "tidemark.values" . }}
 {{- $scheme := ternary "HTTP" "HTTPS" .Values.plaintext }}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -18,14 +19,33 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
       annotations:
-        # Restarts the pods when their configs change, but not for replicas or bootstrap.
-        checksum/configs: {{ list (include "tidemark.sharedConfigs" .) .Values.controllers .Values.clusterDomain | toJson | sha256sum | quote }}
+        # A pod that restarts before its update has these of its old revision.
+        tidemark/configs: {{ include "tidemark.sharedConfigs" . | trim | printf "%s\n" | toJson }}
+        # Restarts the pods when their roles or addresses change, but not for replicas or bootstrap.
+        checksum/configs: {{ list .Values.controllers .Values.clusterDomain | toJson | sha256sum | quote }}
         {{- with .Values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
     spec:
       terminationGracePeriodSeconds: 120
       {{- include "tidemark.pod" . | nindent 6 }}
+      {{- with include "tidemark.serviceAccount" . }}
+      serviceAccountName: {{ . | quote }}
+      {{- end }}
+      {{- $spread := .Values.topologySpreadConstraints }}
+      {{- if and (not $spread) .Values.rack.nodeLabel }}
+      {{- $spread = list (dict "topologyKey" .Values.rack.nodeLabel "whenUnsatisfiable" "ScheduleAnyway") }}
+      {{- end }}
+      {{- with $spread }}
+      topologySpreadConstraints:
+        {{- range . }}
+        {{- $defaults := dict "maxSkew" 1 "whenUnsatisfiable" "DoNotSchedule" "labelSelector" (dict "matchLabels" (include "tidemark.selector" $ | fromYaml)) }}
+        {{- range $key, $value := . }}
+        {{- $_ := set $defaults $key $value }}
+        {{- end }}
+        - {{ toJson $defaults }}
+        {{- end }}
+      {{- end }}
       affinity:
         {{- with .Values.affinity }}
         {{- toYaml . | nindent 8 }}
@@ -40,20 +60,55 @@ spec:
         {{- end }}
       initContainers:
         - name: format
-          command: [sh, /etc/tidemark/nodes/format.sh, $(POD_NAME)]
-          {{- include "tidemark.container" . | nindent 10 }}
+          command:
+            - sh
+            - -c
+            - |
+              {{- .Files.Get "files/configure.sh" | trim | nindent 14 }}
+              {{- .Files.Get "files/format.sh" | trim | nindent 14 }}
+            - format.sh
+            - $(POD_NAME)
+          {{- include "tidemark.image" . | nindent 10 }}
+          env:
+            {{- include "tidemark.nodeEnv" . | nindent 12 }}
+            {{- with .Values.external }}
+            {{- if .type }}
+            - { name: EXTERNAL_TYPE, value: {{ .type }} }
+            - { name: EXTERNAL_HOST, value: {{ .host | default "" | quote }} }
+            - { name: FIRST_NODE_PORT, value: {{ .firstNodePort | default 30092 | quote }} }
+            - { name: NODE_IP, valueFrom: { fieldRef: { fieldPath: status.hostIP } } }
+            {{- end }}
+            {{- end }}
+            {{- with .Values.rack.nodeLabel }}
+            - { name: RACK_LABEL, value: {{ . | quote }} }
+            - { name: NODE_NAME, valueFrom: { fieldRef: { fieldPath: spec.nodeName } } }
+            {{- end }}
+          resources: {{- toYaml .Values.resources | nindent 12 }}
+          volumeMounts:
+            {{- include "tidemark.nodeMounts" . | nindent 12 }}
+            - { name: cluster, mountPath: /etc/tidemark/cluster, readOnly: true }
+            - { name: revision, mountPath: /etc/tidemark/revision, readOnly: true }
             {{- if not .Values.plaintext }}
             - { name: scram, mountPath: /etc/tidemark/scram, readOnly: true }
+            {{- end }}
+            {{- if .Values.rack.nodeLabel }}
+            - { name: api, mountPath: /etc/tidemark/api, readOnly: true }
             {{- end }}
       containers:
         - name: tidemark
           args: [server, --config, /etc/tidemark/nodes/$(POD_NAME).properties, "@/tmp/arguments"]
-          {{- include "tidemark.container" . | nindent 10 }}
+          {{- include "tidemark.image" . | nindent 10 }}
+          env: {{- include "tidemark.nodeEnv" . | nindent 12 }}
+          resources: {{- toYaml .Values.resources | nindent 12 }}
+          volumeMounts: {{- include "tidemark.nodeMounts" . | nindent 12 }}
           ports:
             - { name: clients, containerPort: 9092 }
             - { name: controller, containerPort: 9093 }
             - { name: nodes, containerPort: 9094 }
             - { name: http, containerPort: 9404 }
+            {{- if .Values.external.type }}
+            - { name: external, containerPort: 9095 }
+            {{- end }}
           # Recovery after a crash can keep a shard busy for long.
           startupProbe:
             httpGet: { path: /readyz, port: http, scheme: {{ $scheme }} }
@@ -72,10 +127,25 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 6
       volumes:
-        {{- include "tidemark.volumes" . | nindent 8 }}
-        - { name: nodes, configMap: { name: {{ include "tidemark.name" . }} } }
+        - { name: tmp, emptyDir: { medium: Memory, sizeLimit: 64Mi } }
+        - { name: nodes, emptyDir: { medium: Memory, sizeLimit: 1Mi } }
+        - { name: cluster, configMap: { name: {{ include "tidemark.name" . }} } }
+        - name: revision
+          downwardAPI: { items: [{ path: configs, fieldRef: { fieldPath: "metadata.annotations['tidemark/configs']" } }] }
         {{- if not .Values.plaintext }}
+        # The mode is 0440.
+        - { name: tls, secret: { secretName: {{ .Values.tls.secretName | quote }}, defaultMode: 288 } }
         - { name: scram, secret: { secretName: {{ .Values.scram.secretName | quote }}, defaultMode: 288 } }
+        {{- end }}
+        {{- if .Values.rack.nodeLabel }}
+        - name: api
+          projected:
+            sources:
+              - serviceAccountToken: { path: token }
+              - configMap: { name: kube-root-ca.crt }
+        {{- end }}
+        {{- with .Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
         {{- end }}
   volumeClaimTemplates:
     - metadata: { name: data }

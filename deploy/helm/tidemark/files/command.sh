@@ -1,0 +1,3 @@
+# shellcheck shell=sh
+# Runs one command, such as a backup.
+exec tidemark "$@"
