@@ -80,6 +80,7 @@
                   <paths>
                     <path>${distribution.target}/dist/bin/tidemark</path>
                     <path>${project.basedir}/src/tidemark-service</path>
+                    <path>${project.basedir}/src/deb/tidemark-unit</path>
                   </paths>
                   <dst>/usr/share/tidemark/bin</dst>
                   <mapper><type>perm</type><filemode>755</filemode></mapper>
@@ -117,7 +118,8 @@
           <to><image>tidemark</image><tags><tag>${project.version}</tag></tags></to>
           <containerizingMode>packaged</containerizingMode>
           <container>
-            <format>OCI</format>
+            <!-- Docker, Podman and containerd all load this format, with both tags. -->
+            <format>Docker</format>
             <entrypoint>/usr/share/tidemark/bin/tidemark-service</entrypoint>
             <user>1000:1000</user>
             <ports><port>9092</port></ports>
@@ -185,8 +187,6 @@
                 <phase>package</phase>
                 <goals><goal>build</goal></goals>
                 <configuration>
-                  <!-- Jib can list several platforms only in this format. -->
-                  <container><format>Docker</format></container>
                   <from>
                     <platforms>
                       <platform><os>linux</os><architecture>amd64</architecture></platform>

@@ -71,6 +71,7 @@ jobs:
       - name: Test
         env:
           PART: ${{ matrix.part }}
+          TIDEMARK_IN_CONTAINER: 1 # it cannot run Kubernetes, systemd or Docker, so those slices only say so
         run: |
           export HOME=/root # where Maven has its repository
           export JAVA_HOME=/usr/lib/jvm/java-17-openjdk-amd64

@@ -1,17 +1,13 @@
-"""Renders the Helm chart and runs its pods. Start it with packaging/src/test/run."""
+"""Renders the Helm chart. Start it with packaging/src/test/run."""
 
-import json
 import os
 import re
-import shutil
-import ssl
 import subprocess
 import unittest
 from typing import Any
 
 import yaml
-from kubelet import Cluster, address
-from machine import CHECKOUT, Detached, await_condition, documented, scratch, shell
+from manual import CHECKOUT
 
 CHART = CHECKOUT / "deploy/helm/tidemark"
 VALID = {
@@ -84,6 +80,20 @@ class ChartTest(unittest.TestCase):
             ({"storage": {"size": "10GB"}}, "10GB"),
             ({"tls": {"secretName": "a", "subject": "/CN=a"}}, "RFC2253"),
             ({"tls": {"secretName": "a", "subject": "CN=a, O=b"}}, "RFC2253"),
+            ({**PLAINTEXT, "external": {"type": "NodePort"}}, "all rights"),
+            ({"external": {"type": "LoadBalancer", "host": "a"}}, "{id}"),
+            (
+                {"external": {"type": "NodePort", "loadBalancerSourceRanges": ["a"]}},
+                "restrict nothing",
+            ),
+            ({"backup": {"to": "/backups/main"}}, "claimName"),
+            ({"metrics": {"enabled": True}}, "needs a login"),
+            (
+                {"rack": {"nodeLabel": "a"}, "config": {"broker.rack": "a"}},
+                "from config",
+            ),
+            ({"apply": {"file": "a"}, "hooks": {"enabled": False}}, "a hook applies"),
+            ({"trial": True, "replicas": 5}, "to grow it"),
             ({"scram": {"secretName": "a", "superUsers": ["User:a"]}}, "without"),
         ):
             done = helm("template", **values)
@@ -96,6 +106,9 @@ class ChartTest(unittest.TestCase):
 
         self.assertEqual(pod(), pod(bootstrap=False, replicas=5))
         self.assertEqual(pod(), pod(clusterId="", bootstrap=None, replicas=2))
+        self.assertEqual(
+            pod(), pod(maintenance=[0], apply={"file": "a"}, backup={"to": "s3://a/b"})
+        )
         self.assertNotEqual(pod(), pod(config={"num.partitions": 2}))
 
     def test_further_pods_are_only_brokers_and_configs_keep_their_values(self) -> None:
@@ -165,111 +178,45 @@ class ChartTest(unittest.TestCase):
         self.assertIn("tidemark.join=", files["a-tidemark-0.properties"])
         self.assertNotIn("tidemark.form=", files["a-tidemark-0.properties"])
 
-
-@needs_helm
-class PodsTest(unittest.TestCase):
-    """Follows docs/kubernetes.md, with TLS and SCRAM."""
-
-    def setUp(self) -> None:
-        self.work, self.state = scratch(), scratch()
-        (self.work / "deploy").symlink_to(CHECKOUT / "deploy")
-        self.addCleanup(Detached.kill_all, self.state)
-        self.secrets, self.install, self.use = documented("kubernetes.md", "Installing")
-        self.sh(self.secrets)
-        for directory in (self.work, self.state / "secrets/tidemark-users"):
-            # Characters that some parser treats specially.
-            (directory / "admin").write_text("a, b] #'$c&\n")
-
-    def sh(self, block: str) -> str:
-        return shell(block, self.work, {"CLUSTER": str(self.state)})
-
-    def admin(self, line: str) -> str:
-        (function,) = re.findall(r"(?m)^as_admin\(\).*\n", self.use)
-        return self.sh(f"{function}as_admin {line}")
-
-    def upgrade(self, values: str, fails: bool = False) -> str:
-        (block,) = documented("kubernetes.md", "Scaling")
-        return self.sh(("! " if fails else "") + block.replace("replicas=4", values))
-
-    def brokers(self, field: str) -> dict[int, int]:
-        rows = json.loads(self.admin("broker list --format json"))
-        return {row["broker"]: row[field] for row in rows}
-
-    def voters(self) -> set[str]:
-        nodes = json.loads(self.admin("quorum --format json"))["nodes"]
-        return {node["directoryId"] for node in nodes if node["role"] != "observer"}
-
-    def assert_greeting_is_kept(self) -> None:
-        self.assertEqual(
-            self.admin("consume greetings --from-beginning --max-messages 1"),
-            "Hello, tide\n",
+    def test_clients_outside_get_what_protects_those_inside(self) -> None:
+        release = render(
+            external={
+                "type": "LoadBalancer",
+                "host": "k{id}.example",
+                "annotations": {"name": "k{id}"},
+            },
+            config={"listener.name.CLIENTS.ssl.client.auth": "required"},
         )
-
-    def test_a_new_cluster_scales_updates_and_recovers(self) -> None:
-        self.sh(self.install)
-        self.assertEqual(self.sh(self.use), "Hello, tide\n")
-        wrong = "kubectl exec -i tidemark-0 -c tidemark -- sh -c 'sed s/a,/b,/ /tmp/admin.properties > /tmp/wrong"
-        wrong += "; tidemark topic list --command-config /tmp/wrong' 2>&1 || true"
-        self.assertIn("invalid credentials", self.sh(wrong))
-        self.admin("topic create orders --partitions 7")
-
-        self.renew_the_certificate()
-        self.scale_up()
-        self.assertIn("tidemark-2 is a voter", self.upgrade("replicas=2", fails=True))
-        self.scale_down_with_a_rolling_update()
-        self.lose_a_volume()
-        self.stop_all_pods()
-        self.scale_up()  # a cold start, and the retired pod has its old volume
-        self.assert_greeting_is_kept()
-
-    def renew_the_certificate(self) -> None:
-        cluster = Cluster(self.state)
-        before = ssl.get_server_certificate((address(0), 9092))
-        self.sh(
-            re.sub(r"(?m)^(openssl req -x509|openssl rand|kubectl).*", "", self.secrets)
-        )
-        for name in ("tls.key", "tls.crt"):
-            shutil.copy(self.work / name, self.state / "secrets/tidemark-tls")
-        cluster.volume("tidemark-0", cluster.spec, "tls")
-        await_condition(
-            lambda: ssl.get_server_certificate((address(0), 9092)) != before
-        )
-
-    def scale_up(self) -> None:
-        log = self.upgrade("replicas=4")
-        self.admin("topic moves --wait")
-        self.assertGreaterEqual(self.brokers("replicas")[3], 5, log)
-
-    def scale_down_with_a_rolling_update(self) -> None:
-        log = self.upgrade("replicas=3,podLabels.rolled=once")
-        self.assertIn("Node 3 is retired", log)
-        self.assertEqual(log.count("The plan"), 1, "nothing is balanced afterward")
-        self.assertEqual(set(self.brokers("notInSync").values()), {0})
-
-    def lose_a_volume(self) -> None:
-        cluster, before = Cluster(self.state), self.voters()
-        cluster.process(1).stop()
-        log = self.upgrade("hooks.syncTimeoutSeconds=0", fails=True)
-        self.assertIn("down or not in sync: 1.", log)
-        shutil.rmtree(self.state / "tidemark-1-data")
-        cluster.run_pods([1])
-        after = self.voters()
-        self.assertEqual((len(after), len(after - before)), (3, 1))
-
-    def stop_all_pods(self) -> None:
-        Detached.kill_all(self.state)
+        pod = release["StatefulSet"]["spec"]["template"]["metadata"]
         self.assertIn(
-            "while the cluster is down", self.upgrade("replicas=2", fails=True)
+            "listener.name.external.ssl.client.auth=required",
+            pod["annotations"]["tidemark/configs"].splitlines(),
         )
 
-    def test_a_pod_with_the_values_of_0_2_grows_to_three_voters(self) -> None:
-        values = (
-            f"clusterId={VALID['clusterId']},bootstrap=true,replicas=1,controllers=1"
+    def test_the_security_context_and_the_spread_can_be_adjusted(self) -> None:
+        pod = render(
+            podSecurityContext={"runAsUser": None, "fsGroup": 7},
+            topologySpreadConstraints=[{"topologyKey": "zone", "maxSkew": 2}],
+            serviceAccount={"name": "own"},
+        )["StatefulSet"]["spec"]["template"]
+        self.assertNotIn("runAsUser", pod["spec"]["securityContext"])
+        self.assertEqual(pod["spec"]["securityContext"]["fsGroup"], 7)
+        self.assertEqual(pod["spec"]["serviceAccountName"], "own")
+        (spread,) = pod["spec"]["topologySpreadConstraints"]
+        self.assertEqual(spread["maxSkew"], 2)
+        self.assertEqual(
+            spread["labelSelector"]["matchLabels"], pod["metadata"]["labels"]
         )
-        self.sh(
-            self.install.replace("-f values.yaml", f"-f values.yaml --set {values}")
+
+    def test_its_alert_rules_are_the_shipped_ones(self) -> None:
+        release = render(
+            metrics={"enabled": True, "secretName": "a", "labels": {"release": "b"}}
         )
-        self.assertEqual(self.sh(self.use), "Hello, tide\n")
-        self.upgrade("replicas=3")
-        await_condition(lambda: len(self.voters()) == 3)
-        self.assert_greeting_is_kept()
+        rules = yaml.safe_load((CHECKOUT / "deploy/rules.yml").read_text())
+        self.assertEqual(
+            release["PrometheusRule"]["spec"],
+            rules,
+            "copy deploy/rules.yml to the chart's files/",
+        )
+        for kind in ("PrometheusRule", "ServiceMonitor"):
+            self.assertEqual(release[kind]["metadata"]["labels"]["release"], "b")

@@ -1,0 +1,96 @@
+"""Follows docs/packages.md with the image under Docker and Compose."""
+
+import os
+import unittest
+from pathlib import Path
+
+from manual import CHECKOUT, TARGET, await_condition, documented, shell
+from real.load import Load
+
+WORK = Path(os.environ["STATE"]) / "release"
+PREVIOUS = Path(os.environ["TIDEMARK_CACHE"], "previous")
+CLIENT = {"bootstrap.servers": "127.0.0.1:9092,127.0.0.1:9093,127.0.0.1:9094"}
+
+
+def sh(script: str, fails: bool = False) -> str:
+    return shell(script, WORK, fails=fails)
+
+
+def setUpModule() -> None:
+    WORK.mkdir()
+    (WORK / "tidemark-image-0.tar").symlink_to(TARGET / "jib-image.tar")
+    (WORK / "compose.yaml").symlink_to(CHECKOUT / "deploy/compose.yaml")
+    sh(documented("packages.md", "Containers")[0])
+
+
+class DockerTest(unittest.TestCase):
+    def start_load(self) -> Load:
+        sh(
+            "docker compose exec -T node-1 tidemark topic create orders --partitions 6 --replication-factor 3"
+        )
+        load = Load(CLIENT)
+        self.addCleanup(load.stop)
+        return load
+
+    def test_a_single_node_keeps_its_data_to_itself(self) -> None:
+        self.assertIn("Hello, tide\n", sh(documented("packages.md", "Containers")[1]))
+        data = Path("/var/lib/docker/volumes/tidemark/_data/data")
+        shared = [one for one in (data, *data.rglob("*")) if one.stat().st_mode & 0o027]
+        self.assertEqual(shared, [], "only the node's user and group may read its data")
+
+    def test_options_go_to_the_server_and_files_to_format(self) -> None:
+        for words in ("--help", "server --help", "tidemark server --config=x --help"):
+            self.assertIn(
+                "Usage: tidemark server", sh(f"docker run --rm tidemark {words}")
+            )
+        self.assertIn(
+            "true or false",
+            sh("docker run --rm -e TIDEMARK_FORMAT=yes tidemark", fails=True),
+        )
+
+        (WORK / "users").write_text("--add-scram SCRAM-SHA-512=[name=a,password=b]")
+        sh(
+            f"docker run --rm -v {WORK}/users:/users -v data:/var/lib/tidemark -e TIDEMARK_FORMAT_OPTS=@/users tidemark format"
+        )
+        self.assertTrue(
+            Path("/var/lib/docker/volumes/data/_data/data/bootstrap-records").exists()
+        )
+
+    def test_compose_forms_three_nodes_that_survive_down_and_up(self) -> None:
+        self.addCleanup(sh, "docker compose down --volumes --timeout 1")
+        sh("docker compose config --quiet")
+        (up,) = documented("packages.md", "Compose")
+        sh(up)
+        self.assertIn("Tidemark", sh("curl -fsSL http://localhost:9404/"))
+        load = self.start_load()
+
+        sh("docker compose down")
+        sh(up)
+        load.await_progress()
+        sh("docker compose rm --stop --force node-1; docker volume rm tidemark_node-1")
+        sh(up)
+
+        load.finish()
+        load.verify()
+        await_condition(
+            "a healthy cluster",
+            lambda: (
+                "can lose 1 node"
+                in sh("docker compose exec -T node-1 tidemark doctor || :")
+            ),
+        )
+
+    def test_compose_takes_over_the_volumes_of_the_last_release(self) -> None:
+        self.addCleanup(sh, "docker compose down --volumes --timeout 1")
+        self.addCleanup(sh, documented("packages.md", "Containers")[0])
+        old = f"CLUSTER_ID=q1Sh-9_ISia_zwGINzRvyQ docker compose -f {PREVIOUS}/deploy/compose.yaml"
+        sh(f"""docker load -i {PREVIOUS}/jib-image.tar
+            for n in 1 2 3; do {old} run --rm -T node-$n format; done
+            {old} up -d
+            timeout 120 sh -c 'until docker compose exec -T node-1 tidemark broker list | grep -c serves | grep -q 3; do sleep 1; done'""")
+        load = self.start_load()
+
+        sh(documented("packages.md", "Compose")[0])
+
+        load.finish()
+        load.verify()
