@@ -109,6 +109,8 @@ public final class ApplyCommand extends AdminCommand {
         declared = declared.fittedTo(Brokers.ids(admin).size());
         if (new ClusterReader(admin).read(Set.of(Kind.ACLS)).sections().isEmpty()) {
           declared = declared.without(Kind.USERS).without(Kind.ACLS);
+          pruned.removeAll(Set.of(Kind.USERS, Kind.ACLS));
+          System.err.println("The cluster has no authorizer, so any users and ACLs are left out.");
         }
       }
       Plan plan = Plan.validated(admin, declared, options);

@@ -40,7 +40,13 @@ final class DevFile {
 
   void apply(Properties client, DevOptions options) throws CommandException {
     Map<String, DeclaredUser> users = new LinkedHashMap<>(declared.users());
-    users.remove(LocalSecurity.ADMIN); // the brokers log in with its generated password
+    // The brokers and the files of --secure log in with these users' generated passwords.
+    if (users.keySet().removeAll(Set.of(LocalSecurity.ADMIN, DevSecurity.USER))
+        && options.secure()) {
+      remarks.add(
+          "%s and %s keep their generated passwords."
+              .formatted(LocalSecurity.ADMIN, DevSecurity.USER));
+    }
     Declaration fitted =
         new Declaration(
                 declared.sections(), declared.topics(), users, declared.acls(), declared.quotas())

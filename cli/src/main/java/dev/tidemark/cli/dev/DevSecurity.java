@@ -23,7 +23,7 @@ final class DevSecurity {
   static final DevSecurity NONE = new DevSecurity(Path.of(""), null);
 
   private static final String DIRECTORY = "security";
-  private static final String USER = "alice";
+  static final String USER = "alice";
   private static final String LISTENER = "SASL_SSL";
 
   private final Path directory;

@@ -9,6 +9,7 @@ import dev.tidemark.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -144,6 +145,8 @@ class ApplyTest {
           principal: User:bob     | principal: bob          | cluster.yaml:12: the principal 'bob'
           topic: orders           | topic: orders*          | would be taken literally
           topic: orders           | group: orders           | 'write' is not an operation on a group
+          topic: orders           | topic: orders, audit    | write them as a list
+          - user: bob             | - user: '*'             | default-user: true
           byte_rate: 1000000      | byte_rate: 0            | must be greater than 0
           """)
   void oneMistakeKeepsEveryChangeFromBeingMade(String good, String bad, String message)
@@ -225,5 +228,64 @@ class ApplyTest {
         .contains("topic other: the ACLs do not allow");
     assertThat(export()).isEqualTo(before);
     nodes.runAs("alice", "apply " + write("topics: {orders: }"), "").requireSuccess();
+  }
+
+  @Test
+  void aTopicThatExistsButIsHiddenIsNotReportedAsCreated() throws Exception {
+    apply(
+            "{topics: {team: }, acls: [{principal: User:alice, topic: team, operations: create}]}",
+            "")
+        .requireSuccess();
+
+    CommandUnderTest result =
+        nodes.runAs("alice", "apply " + write("topics: {team: {partitions: 4}}"), "");
+
+    assertThat(result.err()).contains("may not describe it", "Nothing was changed.");
+  }
+
+  @Test
+  void aUserLocksItselfOutNeitherByPruningNorByADenialInTheSameFile() throws Exception {
+    apply(
+            "{topics: {audit: }, acls: [{principal: User:alice, cluster: true, topic: audit, operations: all}]}",
+            "")
+        .requireSuccess();
+    String file =
+        write(
+            """
+            topics: {audit: {configs: {retention.ms: -1}}}
+            acls: [{principal: 'User:*', topic: audit, operations: alter-configs, deny: true}]
+            """);
+
+    assertThat(nodes.runAs("alice", "apply --prune acls " + file, "").requireSuccess().err())
+        .contains("User:alice stay");
+
+    nodes.runAs("alice", "apply --fail-on-drift --prune acls " + file, "").requireSuccess();
+  }
+
+  @Test
+  void aMissingPasswordFileFailsADriftCheck() throws Exception {
+    assertThat(apply("users: {alice: {password-file: missing}}", " --fail-on-drift").exitCode())
+        .isEqualTo(ExitCodes.FAILURE);
+  }
+
+  @Test
+  void theConfigsThatTheControllerManagesForQuorumCommitAreNoDrift(@TempDir Path other)
+      throws Exception {
+    try (LocalNodes three = new LocalNodes(other, 1)) {
+      three.start(1, 2, 3);
+      for (int slack : List.of(1, 0)) {
+        String file =
+            "topics: {q: {replication-factor: 3, configs: {tidemark.commit.slack: %d}}}"
+                .formatted(slack);
+        three.run("apply -", file).requireSuccess();
+        Await.until(
+            "the end of the switch",
+            () -> !three.run("config describe --topic q").out().contains("draining=true"));
+
+        three
+            .run("apply - --fail-on-drift" + (slack > 0 ? " --prune configs" : ""), file)
+            .requireSuccess();
+      }
+    }
   }
 }

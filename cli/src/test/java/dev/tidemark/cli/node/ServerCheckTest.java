@@ -8,6 +8,7 @@ import dev.tidemark.cli.common.ExitCodes;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,9 +17,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ServerCheckTest {
   @TempDir Path directory;
 
-  private static CommandUnderTest check(Path file) {
+  private static CommandUnderTest check(Path file, String... options) {
+    Stream<String> words = Stream.of("server", "--check", "--config", file.toString());
     return CommandUnderTest.run(
-        InputStream.nullInputStream(), "server", "--check", "--config", file.toString());
+        InputStream.nullInputStream(),
+        Stream.concat(words, Stream.of(options)).toArray(String[]::new));
   }
 
   @Test
@@ -27,10 +30,24 @@ class ServerCheckTest {
       nodes.config(1).put("log.retention.hour", "1");
 
       assertThat(check(nodes.configFile(1)).requireSuccess().err()).contains("log.retention.hour");
+      assertThat(check(nodes.configFile(1), "--require-formatted").err())
+          .contains("is not formatted");
       assertThat(nodes.logDir(1)).doesNotExist();
 
+      nodes.config(1).remove("log.retention.hour");
       nodes.start(1);
       check(nodes.configFile(1)).requireSuccess();
+      assertThat(
+              check(
+                      nodes.configFile(1),
+                      "--override",
+                      "node.id=77",
+                      "--override",
+                      "process.roles=broker",
+                      "--override",
+                      "listeners=PLAINTEXT://127.0.0.1:0")
+                  .err())
+          .contains("belongs to node 1");
       Files.writeString(
           nodes.logDir(1).resolve("__cluster_metadata-0/tidemark-excluded"), "this disk is a copy");
       check(nodes.configFile(1)).requireRejected(ExitCodes.PERMANENT, "this disk is a copy");

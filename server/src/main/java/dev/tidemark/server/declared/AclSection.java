@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.acl.AclBinding;
@@ -25,7 +26,11 @@ final class AclSection implements Section {
   private final List<AclBinding> added = new ArrayList<>();
   private final List<AclBinding> deleted = new ArrayList<>();
 
-  AclSection(Map<AclBinding, String> declared, Set<AclBinding> existing, Difference difference) {
+  AclSection(
+      Map<AclBinding, String> declared,
+      Set<AclBinding> existing,
+      Optional<String> ownPrincipal,
+      Difference difference) {
     declared.forEach(
         (acl, place) -> {
           if (!existing.contains(acl)) {
@@ -39,7 +44,15 @@ final class AclSection implements Section {
         });
     for (AclBinding acl :
         AclEntries.sorted(existing.stream().filter(one -> !declared.containsKey(one)).toList())) {
-      if (difference.deletes(Kind.ACLS, acl.entry().principal() + " " + AclEntries.describe(acl))) {
+      if (difference.prunes(Kind.ACLS)
+          && !denies(acl)
+          && ownPrincipal.equals(Optional.of(acl.entry().principal()))) {
+        difference.notes.add(
+            "The ACLs that allow "
+                + ownPrincipal.get()
+                + " stay, since this command runs as that user.");
+      } else if (difference.deletes(
+          Kind.ACLS, acl.entry().principal() + " " + AclEntries.describe(acl))) {
         deleted.add(acl);
         difference.changes.add(change(Action.DELETE, acl));
       }
@@ -70,6 +83,11 @@ final class AclSection implements Section {
     supported.add(AclOperation.ALL);
     if (!principal.matches("(?s)User:\\S.*")) {
       return "the principal '%s' must be User:NAME, such as User:alice".formatted(principal);
+    }
+    if (principal.matches("(?s).*[,;]\\s*User:.*")
+        || (pattern.resourceType() == ResourceType.TOPIC
+            && pattern.name().matches("(?s).*[,\\s].*"))) {
+      return "several names would be taken as one; write them as a list, such as [a, b]";
     }
     if (pattern.name().isEmpty()) {
       return "a resource name is empty; use '*' for all";

@@ -12,6 +12,7 @@ import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TopicExistsException;
@@ -56,10 +57,7 @@ final class AdminCalls {
               || e.getCause() instanceof ClusterAuthorizationException) {
             throw new DeclarationException(line, e.getCause()); // the others would fail alike
           }
-          // Another run, or a request that the client repeated, may have created the topic.
-          if (!(e.getCause() instanceof TopicExistsException)) {
-            problems.add(line);
-          }
+          problems.add(line);
         }
       }
     }
@@ -85,8 +83,14 @@ final class AdminCalls {
     if (cause instanceof TopicAuthorizationException) {
       return "the ACLs do not allow this user to do that; docs/apply.md lists what it needs";
     }
+    if (cause instanceof TopicExistsException) {
+      return "it exists, but this user may not describe it, or it was created a moment ago; grant Describe on it, or run this again";
+    }
     if (cause instanceof TimeoutException) {
       return "the cluster did not respond in time; see 'tidemark doctor'";
+    }
+    if (cause instanceof InvalidConfigurationException && text.contains("Not a number")) {
+      return text + "; write it without a unit, in the milliseconds or bytes that its name says";
     }
     String prefix = "Unknown topic config name: ";
     String nearest =

@@ -34,7 +34,7 @@ public final class DeclarationFile {
   /** Keys that are ignored, so that they can hold anchors. */
   private static final String EXTENSION = "x-";
 
-  private static final int MAX_PARTITIONS = 1_000_000;
+  private static final int MAX_PARTITIONS = 99_999;
   private static final List<Kind> SECTIONS =
       List.of(Kind.TOPICS, Kind.USERS, Kind.ACLS, Kind.QUOTAS);
 
@@ -159,7 +159,7 @@ public final class DeclarationFile {
   }
 
   private void readUser(String name, YamlValue value) throws DeclarationException {
-    if (value.entries().containsKey("password")) {
+    if (value.entries().keySet().stream().anyMatch(key -> key.matches("(?s)password([:= ].*)?"))) {
       throw value.error(
           "the password of %s must not be in this file; use %s or %s"
               .formatted(name, PASSWORD_ENV, PASSWORD_FILE));

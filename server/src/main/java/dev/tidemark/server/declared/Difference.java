@@ -2,6 +2,7 @@ package dev.tidemark.server.declared;
 
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -9,7 +10,7 @@ import java.util.Set;
 /** What the comparison of a file with a cluster has found. Each section adds to it. */
 final class Difference {
   final List<Change> changes = new ArrayList<>();
-  final List<String> notes = new ArrayList<>();
+  final Set<String> notes = new LinkedHashSet<>();
   final Problems problems = new Problems();
 
   private final Set<Kind> pruned;

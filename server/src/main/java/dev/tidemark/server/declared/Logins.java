@@ -14,6 +14,11 @@ public interface Logins {
     return Optional.empty();
   }
 
+  /** The principal as which the command runs, if that is known. */
+  default Optional<String> principal() {
+    return ownUser().map(name -> "User:" + name);
+  }
+
   /** The mechanism with which logins can be tried. */
   default Optional<ScramMechanism> mechanism() {
     return Optional.empty();

@@ -16,7 +16,11 @@ public sealed interface PasswordSource {
       // A secret that was made from a file usually ends in a line break.
       String value = environment.getOrDefault(name, "").lines().findFirst().orElse("");
       if (value.isEmpty()) {
-        throw new IOException("the variable " + name + " is not set");
+        // Another kind of name may be the password itself.
+        throw new IOException(
+            name.matches("[A-Z0-9_]+")
+                ? "the variable " + name + " is not set"
+                : "the variable in password-env is not set");
       }
       return value;
     }

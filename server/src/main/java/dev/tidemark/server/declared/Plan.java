@@ -81,7 +81,8 @@ public final class Plan {
   private void compareAcls(ClusterReader cluster)
       throws DeclarationException, InterruptedException {
     try {
-      sections.add(new AclSection(file.acls(), cluster.acls(), difference));
+      sections.add(
+          new AclSection(file.acls(), cluster.acls(), options.logins().principal(), difference));
     } catch (DeclarationException e) {
       if (!(e.getCause() instanceof SecurityDisabledException)) {
         throw e;
@@ -130,9 +131,14 @@ public final class Plan {
     if (difference.changes.isEmpty()) {
       return;
     }
-    String outcome = "Some changes may have been made. Another run makes the rest.";
+    String outcome =
+        "Some changes may have been made. Remove the cause, and run this again for the rest.";
     Problems problems = new Problems();
     try {
+      for (Section section : sections) {
+        section.change(admin, problems);
+        problems.throwIfAny(outcome);
+      }
       for (Section section : sections) {
         section.put(admin, problems);
         problems.throwIfAny(outcome);

@@ -46,6 +46,12 @@ final class QuotaSection implements Section {
           if (String.valueOf(entity.entries().get(ClientQuotaEntity.USER)).startsWith("User:")) {
             difference.problems.add("quota for " + name + ": leave out the prefix User:");
           }
+          if (entity.entries().containsValue("*") || entity.entries().containsValue("<default>")) {
+            difference.problems.add(
+                "quota for "
+                    + name
+                    + ": that is taken as a name; for all, write 'default-user: true' or 'default-client-id: true'");
+          }
           sets.add(new ClientQuotaAlteration.Op(key, value));
           String old = before == null ? "" : QuotaEntries.text(before) + " -> ";
           difference.changes.add(

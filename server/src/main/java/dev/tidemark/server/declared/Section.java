@@ -8,7 +8,11 @@ interface Section {
   default void validate(Admin admin, Problems problems)
       throws DeclarationException, InterruptedException {}
 
-  /** Adds and changes. */
+  /** Changes what exists, under the ACLs with which that was validated. */
+  default void change(Admin admin, Problems problems)
+      throws DeclarationException, InterruptedException {}
+
+  /** Adds, after the new ACLs. */
   void put(Admin admin, Problems problems) throws DeclarationException, InterruptedException;
 
   void delete(Admin admin, Problems problems) throws DeclarationException, InterruptedException;

@@ -1,6 +1,7 @@
 package dev.tidemark.server.declared;
 
 import dev.tidemark.env.SuggestedCommand;
+import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.server.declared.Change.Action;
 import dev.tidemark.server.declared.ClusterReader.ExistingTopic;
 import java.math.BigDecimal;
@@ -22,6 +23,7 @@ import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
 import org.jspecify.annotations.Nullable;
 
 /** Creates, changes and deletes topics. */
@@ -45,7 +47,7 @@ final class TopicSection implements Section {
         (name, topic) -> {
           ExistingTopic found = existing.remove(name);
           if (found == null) {
-            create(name, topic);
+            add(name, topic);
           } else {
             compareSize(name, topic, found);
             compareConfigs(name, topic.configs(), found);
@@ -54,7 +56,7 @@ final class TopicSection implements Section {
     existing.forEach(this::prune);
   }
 
-  private void create(String name, DeclaredTopic topic) {
+  private void add(String name, DeclaredTopic topic) {
     Optional<Integer> partitions = Optional.ofNullable(topic.partitions());
     Optional<Short> replicas =
         Optional.ofNullable(topic.replicationFactor()).map(Integer::shortValue);
@@ -95,12 +97,19 @@ final class TopicSection implements Section {
     configs.forEach(
         (key, value) -> {
           String own = found.configs().get(key);
-          if (own == null || !isSame(own, value)) {
+          // The controller stores no slack of 0.
+          boolean isUnset = own == null && key.equals(CommitConfig.SLACK) && isSame("0", value);
+          if (!isUnset && (own == null || !isSame(own, value))) {
             configure(name, key, value, found);
           }
         });
+    // The controller gives a topic under quorum commit a min ISR of its own.
+    boolean needsMinIsr =
+        !isSame("0", configs.getOrDefault(CommitConfig.SLACK, "0"))
+            || found.configs().containsKey(CommitConfig.SLACK);
     for (String key : found.configs().keySet()) {
       if (!configs.containsKey(key)
+          && !(needsMinIsr && key.equals(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG))
           && !found.isMirror()
           && difference.deletes(Kind.CONFIGS, key + " of " + name)) {
         configure(name, key, null, found);
@@ -151,16 +160,23 @@ final class TopicSection implements Section {
   @Override
   public void validate(Admin admin, Problems problems)
       throws DeclarationException, InterruptedException {
-    send(admin, problems, true);
+    create(admin, problems, true);
+    alter(admin, problems, true);
+  }
+
+  @Override
+  public void change(Admin admin, Problems problems)
+      throws DeclarationException, InterruptedException {
+    alter(admin, problems, false);
   }
 
   @Override
   public void put(Admin admin, Problems problems)
       throws DeclarationException, InterruptedException {
-    send(admin, problems, false);
+    create(admin, problems, false);
   }
 
-  private void send(Admin admin, Problems problems, boolean validateOnly)
+  private void create(Admin admin, Problems problems, boolean validateOnly)
       throws DeclarationException, InterruptedException {
     AdminCalls.inBatches(
         created,
@@ -171,6 +187,10 @@ final class TopicSection implements Section {
                 .values(),
         TopicSection::label,
         problems);
+  }
+
+  private void alter(Admin admin, Problems problems, boolean validateOnly)
+      throws DeclarationException, InterruptedException {
     AdminCalls.inBatches(
         configured.entrySet(),
         one -> one.getValue().size(),

@@ -102,7 +102,7 @@ final class UserSection implements Section {
       String name, PasswordSource source, Set<ScramMechanism> existing) {
     String reason;
     try {
-      String password = source.read(options.environment());
+      String password = read(name, source);
       if (options.logins().mechanism().filter(existing::contains).isPresent()) {
         return options.logins().rejects(name, password);
       }
@@ -113,6 +113,18 @@ final class UserSection implements Section {
     }
     unchecked.computeIfAbsent(reason, key -> new ArrayList<>()).add(name);
     return false;
+  }
+
+  /** An export names variables that may never be set, but a missing file is a mistake. */
+  private String read(String name, PasswordSource source) throws IOException {
+    try {
+      return source.read(options.environment());
+    } catch (IOException e) {
+      if (source instanceof PasswordSource.File) {
+        difference.problems.add("user " + name + " needs a password, but " + e.getMessage());
+      }
+      throw e;
+    }
   }
 
   private void setPassword(

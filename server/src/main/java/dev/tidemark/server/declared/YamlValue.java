@@ -92,7 +92,11 @@ final class YamlValue {
                 : "check the indentation, colons and quotes here and on the line before";
     return new DeclarationException(
         "%s:%d: this is not valid YAML (%s); %s"
-            .formatted(file, index + 1, e.getProblem(), remedy));
+            .formatted(
+                file,
+                index + 1,
+                source.contains("password") ? "at a password" : e.getProblem(),
+                remedy));
   }
 
   private static int lineOf(Node node) {

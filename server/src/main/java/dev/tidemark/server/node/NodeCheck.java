@@ -3,6 +3,7 @@ package dev.tidemark.server.node;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.InvalidConfigException;
 import dev.tidemark.logdir.LogDirIdentity;
+import dev.tidemark.logdir.LogDirRejectedException;
 import dev.tidemark.quorum.ExclusionMarker;
 import dev.tidemark.server.fs.FileDirectory;
 import dev.tidemark.server.tls.NodeTls;
@@ -43,9 +44,19 @@ public final class NodeCheck {
   public static Optional<String> reasonToStayOut(BrokerConfig config) {
     Path first = Path.of(config.logDirs().get(0));
     try {
-      return Files.isDirectory(first)
-          ? ExclusionMarker.read(new FileDirectory(first))
-          : Optional.empty();
+      if (!Files.exists(first.resolve(LogDirIdentity.FILE))) {
+        return Optional.empty();
+      }
+      FileDirectory directory = new FileDirectory(first);
+      int owner =
+          LogDirIdentity.read(directory).map(LogDirIdentity::nodeId).orElse(config.nodeId());
+      return owner == config.nodeId()
+          ? ExclusionMarker.read(directory)
+          : Optional.of(
+              "%s belongs to node %d, but node.id is %d; correct node.id or log.dirs"
+                  .formatted(first, owner, config.nodeId()));
+    } catch (LogDirRejectedException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
     } catch (IOException e) {
       return Optional.empty(); // the node reports a failed disk better, and it may recover
     }
