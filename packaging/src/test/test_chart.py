@@ -193,6 +193,12 @@ class ChartTest(unittest.TestCase):
             pod["annotations"]["tidemark/configs"].splitlines(),
         )
 
+    def test_pods_of_the_last_release_get_no_configs_of_a_listener_that_they_lack(
+        self,
+    ) -> None:
+        files = render(external={"type": "NodePort"})["ConfigMap"]["data"]
+        self.assertNotIn("listener.name.external", files["a-tidemark-0.properties"])
+
     def test_the_security_context_and_the_spread_can_be_adjusted(self) -> None:
         pod = render(
             podSecurityContext={"runAsUser": None, "fsGroup": 7},

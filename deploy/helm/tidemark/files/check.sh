@@ -11,7 +11,7 @@ if [ ! -f "$old" ]; then
 fi
 
 report=$(tidemark server --check --config "$new" 2>&1) ||
-  fail "$report. The pods could not start with these values, so nothing was changed. If this upgrade also adds a file that they need, add --no-hooks"
+  fail "${report#tidemark: } The pods could not start with these values, so nothing was changed. If this upgrade also adds a file that they need, add --no-hooks"
 echo "$report"
 
 # A node only warns of these, where nobody looks. Those that the release already has stay allowed.

@@ -64,18 +64,23 @@
 {{- end }}
 {{- end }}
 
-{{/* A pod's server.properties; takes the root context and the ordinal. files/configure.sh adds the rack and EXTERNAL. */}}
+{{/*
+A pod's server.properties; takes the root context, the ordinal, and whether to add the external listener with a dummy
+address. Only files/configure.sh knows the real one, and the rack.
+*/}}
 {{- define "tidemark.podConfigs" -}}
-{{- $id := last . }}
+{{- $id := index . 1 }}
+{{- $hasExternal := and (last .) (first .).Values.external.type }}
 {{- with first . }}
 {{- $host := include "tidemark.host" (list . $id) }}
 {{- $votes := lt $id (int .Values.controllers) }}
 {{- $controllers := include "tidemark.controllers" (list . 9093) -}}
 node.id={{ $id }}
 process.roles=broker{{ if $votes }},controller{{ end }}
-listeners=CLIENTS://:9092,NODES://:9094{{ if $votes }},CONTROLLER://:9093{{ end }}
-advertised.listeners=CLIENTS://{{ $host }}:9092,NODES://{{ $host }}:9094{{ if $votes }},CONTROLLER://{{ $host }}:9093{{ end }}
-{{ include "tidemark.sharedConfigs" . | trim }}
+listeners=CLIENTS://:9092,NODES://:9094{{ if $votes }},CONTROLLER://:9093{{ end }}{{ if $hasExternal }},EXTERNAL://:9095{{ end }}
+advertised.listeners=CLIENTS://{{ $host }}:9092,NODES://{{ $host }}:9094{{ if $votes }},CONTROLLER://{{ $host }}:9093{{ end }}{{ if $hasExternal }},EXTERNAL://{{ $host }}:9095{{ end }}
+{{- $shared := include "tidemark.sharedConfigs" . }}
+{{ ternary $shared (regexReplaceAll `(?i)\nlistener\.name\.external\..*` $shared "") (not (not $hasExternal)) | trim }}
 controller.quorum.bootstrap.servers={{ $controllers }}
 {{- if not (include "tidemark.isFormatted" (list . $id)) }}
 tidemark.{{ ternary "form" "join" (and $votes (not .Values.clusterId) (ne (toString .Values.bootstrap) "false")) }}={{ $controllers }}

@@ -11,7 +11,7 @@ data:
   {{- range $id := until (int .Values.replicas) }}
   {{- $pod := printf "%s-%d" (include "tidemark.name" $) $id }}
   {{- $votes := lt $id (int $.Values.controllers) }}
-  {{ $pod }}.properties: | {{- include "tidemark.podConfigs" (list $ $id) | nindent 4 }}
+  {{ $pod }}.properties: | {{- include "tidemark.podConfigs" (list $ $id false) | nindent 4 }}
   {{- if include "tidemark.isFormatted" (list $ $id) }}
   {{ $pod }}.format: |
     --cluster-id={{ $.Values.clusterId }}

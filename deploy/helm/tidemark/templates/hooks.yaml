@@ -15,7 +15,7 @@
 {{- end }}
 
 {{- $check := dict "name" "check" "script" "check" "events" "pre-upgrade" "weight" -1 "isEarly" true
-  "files" (dict "server.properties" (include "tidemark.podConfigs" (list . 0))) }}
+  "files" (dict "server.properties" (include "tidemark.podConfigs" (list . 0 true))) }}
 {{- $volumes := list (dict "name" "running" "configMap" (dict "name" (include "tidemark.name" .) "optional" true)) }}
 {{- range deepCopy (.Values.extraVolumes | default list) }}
 {{- /* The Job must not wait for a claim that a node holds, or for an object that this upgrade creates. */}}

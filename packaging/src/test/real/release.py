@@ -39,7 +39,8 @@ class ReleaseTest(unittest.TestCase):
         (self.work / "deploy").symlink_to(CHECKOUT / "deploy")
         self.values: dict[str, Any] = {**SMALL, "plaintext": True}
         self.client: Config = {
-            "bootstrap.servers": f"tidemark.{self.namespace}.svc.cluster.local:9092"
+            "bootstrap.servers": f"tidemark.{self.namespace}.svc.cluster.local:9092",
+            "log_level": 0,
         }
         self.step_start = time.monotonic()
         self.sh(f"""
@@ -57,7 +58,7 @@ class ReleaseTest(unittest.TestCase):
     def remove_namespace(self) -> None:
         if self.count_problems() > self.problems_before:
             logs = """kubectl get pods; kubectl get events --field-selector type=Warning | tail
-                for pod in $(kubectl get pods -o name); do kubectl logs $pod --all-containers --prefix --ignore-errors --tail 15 || :; done"""
+                for pod in $(kubectl get pods -o name); do kubectl logs $pod --all-containers --prefix --ignore-errors --tail 6 || :; done"""
             print(self.sh(logs), file=sys.stderr)
         self.sh(f"""
             kubectl delete statefulsets,jobs,cronjobs --all --cascade=orphan

@@ -73,6 +73,9 @@ class ServerCheckTest {
     Path file =
         Files.writeString(directory.resolve("server.properties"), text + "\nlog.dirs=/nonexistent");
 
-    check(file).requireRejected(exitCode, message);
+    CommandUnderTest result = check(file);
+
+    assertThat(result.err()).contains(message);
+    assertThat(result.exitCode()).isEqualTo(exitCode);
   }
 }
