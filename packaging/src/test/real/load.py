@@ -68,8 +68,9 @@ class Load:
                     partition=partition,
                     on_delivery=self.on_delivery,
                 )
-            self.stopped.wait(0.2)
-            self.producer.poll(0)
+            next_s = time.monotonic() + 0.2
+            while (left_s := next_s - time.monotonic()) > 0:
+                self.producer.poll(left_s)
 
     def on_delivery(self, error: KafkaError | None, message: Message) -> None:
         if error:

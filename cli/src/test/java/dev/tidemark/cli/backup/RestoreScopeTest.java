@@ -116,6 +116,16 @@ class RestoreScopeTest extends WithBackedUpCluster {
   }
 
   @Test
+  void theConfigThatAClusterGetsWhenItFormsIsNoSignOfUse() throws Exception {
+    start(1, WITH_ACLS);
+    cluster.run("config set --cluster tidemark.internal.topics.grow.enable=true");
+
+    restore("").requireSuccess();
+
+    assertThat(cluster.run("acl list").out()).contains("bob");
+  }
+
+  @Test
   void aFinishedRestoreIsNotRepeated() throws Exception {
     start(1, WITH_ACLS);
     restore("").requireSuccess();

@@ -3,6 +3,7 @@ package dev.tidemark.cli.backup.load;
 import dev.tidemark.cli.backup.store.SavedCluster;
 import dev.tidemark.cli.backup.transfer.ClusterAccess;
 import dev.tidemark.cli.backup.transfer.ClusterException;
+import dev.tidemark.metadata.HealingConfig;
 import dev.tidemark.metadata.MetadataBootstrap;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -97,10 +98,15 @@ final class MetadataRestore {
   private void compareConfigs(List<SavedCluster.Configs> saved, LiveMetadata live)
       throws ClusterException, InterruptedException {
     var current = live.configs();
-    // Formatting copies the static min ISR into the cluster's dynamic configs.
-    String seeded =
+    // Formatting copies the static min ISR into the cluster's dynamic configs, and a node that
+    // joins
+    // lets the internal topics grow.
+    String minIsr =
         live.staticConfig(MIN_ISR).orElse(MetadataBootstrap.MIN_INSYNC_REPLICAS).strip();
-    Predicate<Change> isSeeded = one -> one.key().equals(MIN_ISR) && seeded.equals(one.oldValue());
+    Map<String, String> seeded =
+        Map.of(MIN_ISR, minIsr, HealingConfig.GROW_INTERNAL_TOPICS, "true");
+    Predicate<Change> isSeeded =
+        one -> seeded.containsKey(one.key()) && seeded.get(one.key()).equals(one.oldValue());
     current.forEach(
         (resource, values) ->
             values.entrySet().stream()
