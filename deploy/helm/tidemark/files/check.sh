@@ -10,7 +10,8 @@ if [ ! -f "$old" ]; then
   exit
 fi
 
-report=$(tidemark server --check --config "$new" 2>&1) ||
+report="The image is too old to check the configs."
+! tidemark server --help | grep -q -e --check || report=$(tidemark server --check --config "$new" 2>&1) ||
   fail "${report#tidemark: } The pods could not start with these values, so nothing was changed. If this upgrade also adds a file that they need, add --no-hooks"
 echo "$report"
 

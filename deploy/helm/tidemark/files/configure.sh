@@ -1,11 +1,12 @@
 # shellcheck shell=sh
-# Writes the pod's configs. Those that an upgrade can change come from the pod's own revision, so a bad value never
-# reaches a pod that was not updated. Then waits while the pod is in maintenance.
+# Writes the pod's configs, and waits while the pod is in maintenance. The configs that an upgrade can change come from
+# the pod's own revision, so they do not reach a pod that was not updated.
 set -eu
 umask 027
 cluster=/etc/tidemark/cluster
 nodes=/etc/tidemark/nodes
 place=$cluster/$POD_NAME.properties
+own=$nodes/$POD_NAME.properties
 id=${POD_NAME##*-}
 
 if [ ! -f "$place" ]; then
@@ -33,12 +34,26 @@ rack=
   echo "advertised.listeners=$advertised"
   [ -z "$rack" ] || echo "broker.rack=$rack"
   cat /etc/tidemark/revision/configs
-} > "$nodes/$POD_NAME.properties"
+} > "$own"
+
+# Kubernetes gives the newest revision to any pod that it recreates, even while that revision has stopped the last pod.
+# So the other pods keep their last valid configs.
+valid=/var/lib/tidemark/last-valid.properties
+status=0
+if [ -s "$valid" ] && [ "$(cat "$valid")" != "$(cat "$own")" ]; then
+  tidemark server --check --config "$own" || status=$?
+fi
+if [ "$status" = 0 ]; then
+  { cp "$own" "$valid.new" && mv "$valid.new" "$valid"; } || echo "$valid stays as it is." # the volume may be full
+elif [ "$status" = 78 ] && [ -f "$cluster/${POD_NAME%-*}-$((id + 1)).properties" ]; then
+  echo "$POD_NAME starts with its last valid configs. Correct the values and upgrade, or roll back."
+  cat "$valid" > "$own"
+fi
 ln -sf "$POD_NAME.properties" "$nodes/server.properties"
 {
   echo "bootstrap.servers=$(value controller.quorum.bootstrap.servers | sed 's/:9093/:9094/g')"
   echo security.protocol=SSL
-  grep -E '^(ssl\.|config\.providers)' /etc/tidemark/revision/configs || :
+  grep -E '^(ssl\.|config\.providers)' "$own" || :
 } > "$nodes/client.properties"
 
 trap 'exit 1' TERM

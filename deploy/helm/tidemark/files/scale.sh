@@ -74,8 +74,8 @@ find_underused() {
 
 # Only empty volumes get them at their start, so a cluster that ran without logins has no users, and no ACLs either.
 add_first_users() {
-  [ -f /tmp/adding ] || access=$(tidemark export --only users,acls) || return 1
-  case $access in *SCRAM* | *principal:*) return ;; esac
+  [ -f /tmp/adding ] || access=$(tidemark user list --format json && tidemark acl list --format json) || return 1
+  case $access in *SCRAM* | *User:*) return ;; esac
   : > /tmp/adding
   for file in /etc/tidemark/scram/*; do
     [ ! -f "$file" ] || tidemark user set --mechanism SCRAM-SHA-512 --password-file "$file" -- "${file##*/}" || return 1

@@ -19,7 +19,7 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
       annotations:
-        # A pod that restarts before its update has these of its old revision.
+        # A container that restarts before its pod is updated keeps these.
         tidemark/configs: {{ include "tidemark.sharedConfigs" . | trim | printf "%s\n" | toJson }}
         # Restarts the pods when their roles or addresses change, but not for replicas or bootstrap.
         checksum/configs: {{ list .Values.controllers .Values.clusterDomain | toJson | sha256sum | quote }}

@@ -27,7 +27,9 @@ class ManualTest(ReleaseTest):
         load = self.start_load()
         self.step("install the last release", load)
 
-        self.upgrade("--reuse-values")
+        self.upgrade("--reuse-values --set image.tag=0.3.0")
+        self.step("upgrade only the chart", load)
+        self.upgrade("--reuse-values --set image.tag=")
         self.step("upgrade", load)
         self.sh(section("Going back")[0])
         self.await_settled()
