@@ -26,7 +26,7 @@ def setUpModule() -> None:
 class DockerTest(unittest.TestCase):
     def start_load(self) -> Load:
         sh(
-            "docker compose exec -T node-1 tidemark topic create orders --partitions 6 --replication-factor 3"
+            "docker compose exec -T node-1 tidemark topic create orders --partitions 6 -r 3 -b node-1:19092"
         )
         load = Load(CLIENT)
         self.addCleanup(load.stop)
@@ -61,7 +61,7 @@ class DockerTest(unittest.TestCase):
         sh("docker compose config --quiet")
         (up,) = documented("packages.md", "Compose")
         sh(up)
-        self.assertIn("Tidemark", sh("curl -fsSL http://localhost:9404/"))
+        self.assertIn("Tidemark", sh("curl -fsSL http://localhost:9404/dashboard/"))
         load = self.start_load()
 
         sh("docker compose down")
@@ -87,7 +87,7 @@ class DockerTest(unittest.TestCase):
         sh(f"""docker load -i {PREVIOUS}/jib-image.tar
             for n in 1 2 3; do {old} run --rm -T node-$n format; done
             {old} up -d
-            timeout 120 sh -c 'until docker compose exec -T node-1 tidemark broker list | grep -c serves | grep -q 3; do sleep 1; done'""")
+            timeout 120 sh -c 'until docker compose exec -T node-1 tidemark broker list -b node-1:19092 | grep -c serves | grep -q 3; do sleep 1; done'""")
         load = self.start_load()
 
         sh(documented("packages.md", "Compose")[0])
