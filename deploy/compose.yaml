@@ -9,7 +9,13 @@ x-node: &node
   stop_grace_period: 2m
   mem_limit: 1g
   healthcheck:
-    test: [CMD, bash, -c, 'exec 3<>/dev/tcp/127.0.0.1/9404 && printf "GET /readyz HTTP/1.0\r\n\r\n" >&3 && head -n 1 <&3 | grep -q " 200 "']
+    test:
+      [
+        CMD,
+        bash,
+        -c,
+        'exec 3<>/dev/tcp/127.0.0.1/9404 && printf "GET /readyz HTTP/1.0\r\n\r\n" >&3 && head -n 1 <&3 | grep -q " 200 "',
+      ]
     interval: 2s
     start_period: 10m
 

@@ -222,9 +222,11 @@ tests:
         eval_time: 15m
         exp_alerts:
           - exp_labels: { severity: warning, job: stopped }
-            exp_annotations: { summary: "The cluster has had no complete backup within its limit. Run: tidemark doctor" }
+            exp_annotations:
+              { summary: "The cluster has had no complete backup within its limit. Run: tidemark doctor" }
           - exp_labels: { severity: warning, job: ahead }
-            exp_annotations: { summary: "The cluster has had no complete backup within its limit. Run: tidemark doctor" }
+            exp_annotations:
+              { summary: "The cluster has had no complete backup within its limit. Run: tidemark doctor" }
 
   - name: ReplicaRepaired
     interval: 1m

@@ -22,7 +22,7 @@ final class Acls extends Variants {
    * Nodes authenticate only on the controller listener, so clients and followers are not super
    * users and their requests are checked against the ACLs.
    */
-  private static final Map<String, String> AUTHORIZER =
+  static final Map<String, String> AUTHORIZER =
       Map.of(
           "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
           "super.users", "User:node",

@@ -60,6 +60,7 @@ public final class Catalog {
           new Throughput("tls", TLS, WriteLoad.BATCHED),
           new Consume("tls-consume", TLS),
           new Acls(),
+          new Apply(),
           Variants.shards(),
           Variants.replicaComparison(),
           new Rejoin(),
