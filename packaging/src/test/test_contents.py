@@ -52,6 +52,11 @@ class ContentsTest(unittest.TestCase):
             self.assertRegex(" ".join(names), "amd64|x86_64")
             self.assertRegex(" ".join(names), "aarch_?64")
 
+    def test_the_image_has_the_jars_of_this_build(self) -> None:
+        for jar in (CHECKOUT / "distribution/target/dist/lib").glob("tidemark-*.jar"):
+            shipped = self.files[f"usr/share/tidemark/lib/{jar.name}"]
+            self.assertTrue(shipped == jar.read_bytes(), jar.name)
+
     def test_the_image_holds_the_license_texts_and_the_sbom(self) -> None:
         for name in ("LICENSE", "licenses/re2j/LICENSE", "tidemark.cdx.json"):
             self.assertIn(f"usr/share/tidemark/{name}", self.files.keys())

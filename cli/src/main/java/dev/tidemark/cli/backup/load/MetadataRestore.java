@@ -99,8 +99,7 @@ final class MetadataRestore {
       throws ClusterException, InterruptedException {
     var current = live.configs();
     // Formatting copies the static min ISR into the cluster's dynamic configs, and a node that
-    // joins
-    // lets the internal topics grow.
+    // joins lets the internal topics grow.
     String minIsr =
         live.staticConfig(MIN_ISR).orElse(MetadataBootstrap.MIN_INSYNC_REPLICAS).strip();
     Map<String, String> seeded =
