@@ -296,6 +296,33 @@ class NetworkCutTest {
   }
 
   @Test
+  void aFollowerBehindAVerySlowLinkDelaysCommitsOnlyBrieflyAndRejoinsLater() throws IOException {
+    start(1, true);
+    ClusterNode leader = cluster.brokers().get(0);
+    ClusterNode follower = cluster.brokers().get(1);
+    create(TOPIC, leader);
+    RoutingClient client = new RoutingClient(cluster, TOPIC, Work.PRODUCE, 5);
+    follower.kill();
+    watched.msUntil(() -> state(TOPIC).isr.length == 2);
+
+    cluster.network.distance(follower.host(), leader.host(), 700);
+    cluster.network.distance(leader.host(), follower.host(), 700);
+    follower.start();
+
+    int seen = 0;
+    long lastSuccessMs = 0;
+    for (long ms = 0; state(TOPIC).isr.length == 2; ms += 10) {
+      lastSuccessMs = client.successes() > seen ? ms : lastSuccessMs;
+      seen = client.successes();
+      assertThat(ms - lastSuccessMs)
+          .as("the pause at %d ms", ms)
+          .isLessThan(ms < 30_000 ? 700 : 4_000);
+      assertThat(ms).isLessThan(60_000);
+      watched.runForMs(10);
+    }
+  }
+
+  @Test
   void withoutAQuorumANewTopicHoldsUpItsConnectionOnlyBriefly() throws IOException {
     watched = WatchedCluster.withOneVoter(1);
     cluster = watched.cluster;

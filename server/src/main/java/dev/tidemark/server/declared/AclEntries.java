@@ -164,7 +164,7 @@ final class AclEntries {
     Map<String, Object> fields = new LinkedHashMap<>();
     ResourceType type = acl.pattern().resourceType();
     fields.put(PRINCIPAL, acl.entry().principal());
-    fields.put(word(type), type == ResourceType.CLUSTER ? Boolean.TRUE : acl.pattern().name());
+    fields.put(word(type), type == ResourceType.CLUSTER ? true : acl.pattern().name());
     if (acl.pattern().patternType() == PatternType.PREFIXED) {
       fields.put(PREFIXED, true);
     }
