@@ -293,8 +293,16 @@ public final class Simulation {
     Map<FaultKind, Integer> counts = faults == null ? Map.of() : faults.counts();
     boolean disksFailed =
         counts.containsKey(FaultKind.DISK_ERRORS) || counts.containsKey(FaultKind.FULL_DISK);
+    // Three outages of the quorum can leave no controller the time to let a predecessor's lease
+    // expire, for the minute after which a starting broker exits, as Kafka's does.
+    boolean quorumWasAway = counts.getOrDefault(FaultKind.NO_QUORUM, 0) >= 3;
     for (ClusterNode node : nodes.all()) {
-      if (node.fatalErrorCount() > 0 && !disksFailed) {
+      boolean waitedInVain =
+          quorumWasAway
+              && node.fatalErrorCount() == 1
+              && String.valueOf(node.lastFatalError())
+                  .contains("initial.broker.registration.timeout.ms");
+      if (node.fatalErrorCount() > 0 && !disksFailed && !waitedInVain) {
         violations.add(
             "node %d had a fatal error, although no disk had failed: %s"
                 .formatted(node.id(), node.lastFatalError()));
