@@ -94,7 +94,7 @@ class ReleaseTest(unittest.TestCase):
     def use_tls(self) -> None:
         secrets = section("Installing")[0]
         self.sh(
-            secrets.replace("namespace=default", f"namespace={self.namespace}").replace(
+            secrets.replace("tidemark.default", f"tidemark.{self.namespace}").replace(
                 "kafka.example.com", "outside.example"
             )
         )
