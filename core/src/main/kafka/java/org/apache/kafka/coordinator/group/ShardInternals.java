@@ -18,6 +18,7 @@ import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorTimer;
 import org.apache.kafka.coordinator.group.classic.ClassicGroup;
 import org.apache.kafka.coordinator.group.modern.ModernGroup;
+import org.apache.kafka.coordinator.group.modern.share.ShareGroup.InitMapValue;
 import org.apache.kafka.coordinator.group.streams.StreamsGroup;
 import org.jspecify.annotations.NullMarked;
 
@@ -74,6 +75,19 @@ final class ShardInternals {
           } catch (Throwable e) {
             throw new IllegalStateException("Failed to schedule a session timeout", e);
           }
+        }
+      }
+    }
+  }
+
+  /** Moves the start of each unfinished initialization of share partitions out of the future. */
+  static void limitInitializationTimes(GroupCoordinatorShard shard, long nowMs) {
+    GroupMetadataManager groups = (GroupMetadataManager) GROUPS.get(shard);
+    for (var state : groups.shareGroupStatePartitionMetadata().values()) {
+      for (var topic : state.initializingTopics().entrySet()) {
+        InitMapValue begun = topic.getValue();
+        if (begun.timestamp() > nowMs) {
+          topic.setValue(new InitMapValue(begun.name(), begun.partitions(), nowMs));
         }
       }
     }

@@ -5,16 +5,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorResult;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.apache.kafka.server.share.persister.GroupTopicPartitionData;
 import org.apache.kafka.server.share.persister.InitializeShareGroupStateParameters;
 import org.apache.kafka.server.share.persister.PartitionFactory;
@@ -22,10 +26,16 @@ import org.apache.kafka.server.share.persister.PartitionStateData;
 import org.apache.kafka.server.share.persister.TopicData;
 import org.jspecify.annotations.NullMarked;
 
-/** Kafka's group coordinator, with two corrections to how it initializes share partitions. */
+/** Kafka's group coordinator, with three corrections to how it initializes share partitions. */
 @NullMarked
 final class ShareAwareService extends GroupCoordinatorService {
+  private static final long MIN_CLOCK_STEP_MS = 10_000;
+
   private final CoordinatorRuntime<GroupCoordinatorShard, CoordinatorRecord> runtime;
+  private final Time time;
+
+  /** By partition: the most that the wall clock has been ahead of the monotonic one. */
+  private final Map<Integer, Long> clockLeadsMs = new ConcurrentHashMap<>();
 
   ShareAwareService(
       LogContext logContext,
@@ -46,6 +56,48 @@ final class ShareAwareService extends GroupCoordinatorService {
         Optional.empty(),
         environment.time());
     this.runtime = runtime;
+    this.time = environment.time();
+  }
+
+  private long clockLeadMs() {
+    return time.milliseconds() - time.hiResClockMs();
+  }
+
+  @Override
+  public void onElection(int partition, int leaderEpoch) {
+    clockLeadsMs.put(partition, clockLeadMs());
+    super.onElection(partition, leaderEpoch);
+  }
+
+  @Override
+  public void shutdown() {
+    clockLeadsMs.clear(); // partitionFor throws from now on
+    super.shutdown();
+  }
+
+  /**
+   * Kafka repeats a lost initialization after an interval on the wall clock. If that clock has been
+   * set back, the group would have no partitions until it has caught up again.
+   */
+  @Override
+  public CompletableFuture<ShareGroupHeartbeatResponseData> shareGroupHeartbeat(
+      AuthorizableRequestContext context, ShareGroupHeartbeatRequestData request) {
+    if (!clockLeadsMs.isEmpty() && request.groupId() != null) {
+      int partition = partitionFor(request.groupId());
+      long leadMs = clockLeadMs();
+      if (clockLeadsMs.merge(partition, leadMs, Math::max) - leadMs > MIN_CLOCK_STEP_MS) {
+        var unused =
+            runtime.scheduleReadOperation(
+                "follow-clock",
+                new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, partition),
+                (shard, offset) -> {
+                  ShardInternals.limitInitializationTimes(shard, time.milliseconds());
+                  clockLeadsMs.put(partition, leadMs);
+                  return true;
+                });
+      }
+    }
+    return super.shareGroupHeartbeat(context, request);
   }
 
   /** A write without records, because it completes only once what it has read is committed. */
