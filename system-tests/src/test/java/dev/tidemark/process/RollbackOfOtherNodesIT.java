@@ -58,16 +58,23 @@ class RollbackOfOtherNodesIT {
     start(node, current);
     command("", "group reset-offsets billing --topic orders --to latest");
     run(current, "backup", "--to", backup);
-    List<String> written = ClusterContents.read(network.clients(1), admin);
+    List<String> written = contents();
 
     node.node().kill();
     node.requireKnownFiles();
     start(node, last);
-    assertThat(ClusterContents.read(network.clients(1), admin)).isEqualTo(written);
+    assertThat(contents()).isEqualTo(written);
     command("returned\n", "produce orders");
     assertThat(run(last, "backup", "--to", backup).out()).contains("generation 3 ");
     run(last, "restore", "--from", backup, "--topic=orders", "--as=copy", "--generation=2");
     assertThat(ThirdReleaseState.read(network.clients(1), "copy", 2)).containsExactly("old", "new");
+  }
+
+  /** The last release keeps the record of a backup, but hides the values of configs it lacks. */
+  private List<String> contents() throws Exception {
+    return ClusterContents.read(network.clients(1), admin).stream()
+        .map(line -> line.replaceAll("(tidemark\\.backup\\.[a-z.]+) \\S+", "$1"))
+        .toList();
   }
 
   @Test
