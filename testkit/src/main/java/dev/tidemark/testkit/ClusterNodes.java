@@ -54,7 +54,8 @@ final class ClusterNodes {
     for (int id = 1; id <= layout.plan().brokers(); id++) {
       brokers.put(id, layout.broker(id));
     }
-    startAll(brokers());
+    // An application may already be retrying a fixed port.
+    startAll(brokers(), layout.plan().port() == 0 ? 1 : brokers.size());
   }
 
   /** Starts a broker with the next id. */
@@ -87,11 +88,16 @@ final class ClusterNodes {
     return transactionalClients;
   }
 
-  /** Starts the nodes in parallel, since startup mostly waits. */
   private void startAll(List<Member> members) throws IOException, InterruptedException {
+    startAll(members, 1);
+  }
+
+  /** Starts the nodes in parallel, since startup mostly waits. */
+  private void startAll(List<Member> members, int awaitedBrokers)
+      throws IOException, InterruptedException {
     if (members.size() <= 1) {
       for (Member member : members) {
-        member.start(engine, transactionalClients::put);
+        member.start(engine, awaitedBrokers, transactionalClients::put);
       }
       return;
     }
@@ -102,7 +108,7 @@ final class ClusterNodes {
         starts.add(
             threads.submit(
                 () -> {
-                  member.start(engine, transactionalClients::put);
+                  member.start(engine, awaitedBrokers, transactionalClients::put);
                   return null;
                 }));
       }

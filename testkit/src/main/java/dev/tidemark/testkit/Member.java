@@ -155,9 +155,10 @@ final class Member {
     return all;
   }
 
-  void start(Engine engine, BiConsumer<String, String> onInitProducer)
+  void start(Engine engine, int awaitedBrokers, BiConsumer<String, String> onInitProducer)
       throws IOException, InterruptedException {
-    EngineNode started = engine.start(properties(), clusterId, voters, onInitProducer);
+    EngineNode started =
+        engine.start(properties(), clusterId, voters, awaitedBrokers, onInitProducer);
     node = started;
     port = started.port();
     httpPort = started.httpPort();

@@ -60,6 +60,7 @@ public final class DevCluster {
       Path dir,
       DevSecurity security,
       Map<String, String> further,
+      DevOverrides overrides,
       @Nullable EphemeralDirectory tempDir)
       throws CommandException {
     requireAll(brokers, dir);
@@ -72,9 +73,13 @@ public final class DevCluster {
     } catch (IOException e) {
       throw BrokerRun.failed(e, true);
     }
-    nodes.forEach(node -> node.configs().putAll(further));
-    BrokerRun run = BrokerRun.start(nodes, voting.count(), tempDir);
-    if (isNew && brokers == 2) {
+    List<NodeStart> configured = new ArrayList<>();
+    for (NodeStart node : nodes) {
+      node.configs().putAll(further);
+      configured.add(new NodeStart(overrides.applyTo(node.configs()), node.format()));
+    }
+    BrokerRun run = BrokerRun.start(configured, voting.count(), tempDir);
+    if (isNew && brokers == 2 && !overrides.has(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG)) {
       lowerMinIsr(run.ports().get(0), security);
     }
     return run;

@@ -1,9 +1,11 @@
 package dev.tidemark.cli.dev;
 
 import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.cli.node.OverrideOption;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code tidemark dev}. */
@@ -75,9 +77,21 @@ public final class DevCommand implements Callable<Integer> {
           "Create the topics, users, ACLs and quotas of this file, as 'tidemark apply' does, with at most one replica per broker.")
   @Nullable String apply;
 
+  @Mixin OverrideOption overrides = new OverrideOption();
+
   @Override
   public Integer call() throws CommandException {
     return DevRun.run(
-        new DevOptions(port, httpPort, dataDir, ephemeral, brokers, voters, secure, follow, apply));
+        new DevOptions(
+            port,
+            httpPort,
+            dataDir,
+            ephemeral,
+            brokers,
+            voters,
+            secure,
+            follow,
+            apply,
+            overrides.values()));
   }
 }

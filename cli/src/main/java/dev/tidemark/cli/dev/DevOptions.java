@@ -1,6 +1,7 @@
 package dev.tidemark.cli.dev;
 
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param secure whether to enable TLS, SCRAM users and ACLs
  * @param follow the source to mirror, as addresses or a properties file; null for none
  * @param apply the file of topics, users, ACLs and quotas; null for none
+ * @param overrides configs for all brokers
  */
 public record DevOptions(
     int port,
@@ -25,7 +27,8 @@ public record DevOptions(
     @Nullable Integer voters,
     boolean secure,
     @Nullable String follow,
-    @Nullable String apply) {
+    @Nullable String apply,
+    Map<String, String> overrides) {
   static final int DEFAULT_PORT = 9092;
 
   /** Parses the common options without picocli. Returns null for any other option or syntax. */
@@ -52,6 +55,7 @@ public record DevOptions(
         return null;
       }
     }
-    return new DevOptions(port, null, dataDir, ephemeral, brokers, null, false, null, null);
+    return new DevOptions(
+        port, null, dataDir, ephemeral, brokers, null, false, null, null, Map.of());
   }
 }

@@ -56,6 +56,7 @@ public final class DevRun {
     if (options.httpPort() != null) {
       requirePort("--http-port", options.httpPort(), options.brokers());
     }
+    DevOverrides overrides = new DevOverrides(options.overrides());
     DevFile file = options.apply() == null ? null : new DevFile(options.apply());
     ServerLogging.dev();
     EphemeralDirectory tempDir = options.ephemeral() ? createTempDir() : null;
@@ -67,7 +68,7 @@ public final class DevRun {
       dir = tempDir == null ? persistentDir(options) : tempDir.path();
       security = DevSecurity.of(options.secure(), dir);
       link = options.follow() == null ? null : DevLink.to(options.follow(), dir);
-      run = start(options, dir, security, tempDir);
+      run = start(options, dir, security, overrides, tempDir);
     } finally {
       if (tempDir != null) {
         tempDir.onStartupEnded();
@@ -109,12 +110,16 @@ public final class DevRun {
    * started in a directory that holds the other's data.
    */
   private static BrokerRun start(
-      DevOptions options, Path dir, DevSecurity security, @Nullable EphemeralDirectory tempDir)
+      DevOptions options,
+      Path dir,
+      DevSecurity security,
+      DevOverrides overrides,
+      @Nullable EphemeralDirectory tempDir)
       throws CommandException {
     if (options.brokers() == 1 && !options.secure() && !DevCluster.existsIn(dir)) {
       Map<String, String> configs = configs(options.port(), DevHttp.firstPort(options), dir);
       configs.putAll(DevLink.brokerConfigs(options, dir));
-      return BrokerRun.start(configs, true, tempDir);
+      return BrokerRun.start(overrides.applyTo(configs), true, tempDir);
     }
     if (Files.exists(dir.resolve(LogDirIdentity.FILE))) {
       throw CommandException.failed(
@@ -129,6 +134,7 @@ public final class DevRun {
         dir,
         security,
         DevLink.brokerConfigs(options, dir),
+        overrides,
         tempDir);
   }
 

@@ -33,7 +33,7 @@ final class ClusterStart {
 
   /**
    * Starts the nodes in order. Several voters start in parallel, because each waits for a majority.
-   * If a node fails to start, the others are shut down.
+   * Clients are admitted once all have started. If a node fails to start, the others are shut down.
    *
    * @param voters how many of the first nodes are voters
    */
@@ -46,8 +46,9 @@ final class ClusterStart {
       start.startInParallel(parallel);
       for (int i = parallel; i < nodes.size(); i++) {
         start.throwIfExiting();
-        start.started.set(i, nodes.get(i).start());
+        start.started.set(i, nodes.get(i).startWithoutClients());
       }
+      start.admitClients();
       return start.running();
     } catch (IOException | InterruptedException | RuntimeException e) {
       start.undo(e);
@@ -77,6 +78,14 @@ final class ClusterStart {
       } finally {
         inReverse(brokers.subList(0, last), step);
       }
+    }
+  }
+
+  private void admitClients() throws IOException, InterruptedException {
+    for (int i = 0; i < nodes.size(); i++) {
+      // A node that fails here stops itself.
+      BrokerProcess node = Objects.requireNonNull(started.set(i, null));
+      started.set(i, node.admitClients(nodes.size()));
     }
   }
 
@@ -115,7 +124,8 @@ final class ClusterStart {
   }
 
   private @Nullable Void start(int index) throws IOException, InterruptedException {
-    started.set(index, nodes.get(index).start()); // each thread writes its own element
+    started.set(
+        index, nodes.get(index).startWithoutClients()); // each thread writes its own element
     return null;
   }
 

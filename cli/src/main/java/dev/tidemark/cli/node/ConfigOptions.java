@@ -1,7 +1,7 @@
 package dev.tidemark.cli.node;
 
-import java.util.LinkedHashMap;
 import java.util.Map;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that locate a node's configs. */
@@ -13,11 +13,7 @@ public final class ConfigOptions {
       description = "The node's config file (server.properties), with Kafka's keys.")
   String config = "";
 
-  @Option(
-      names = "--override",
-      paramLabel = "KEY=VALUE",
-      description = "Overrides a config of the file; may be repeated.")
-  Map<String, String> overrides = new LinkedHashMap<>();
+  @Mixin OverrideOption overrides = new OverrideOption();
 
   @Option(
       names = "--env",
@@ -26,6 +22,6 @@ public final class ConfigOptions {
   boolean env;
 
   public ServerOptions toServerOptions() {
-    return new ServerOptions(config, overrides, env ? System.getenv() : Map.of());
+    return new ServerOptions(config, overrides.values(), env ? System.getenv() : Map.of());
   }
 }

@@ -1,5 +1,6 @@
 package dev.tidemark.cli.node;
 
+import dev.tidemark.server.Embedding;
 import dev.tidemark.server.node.BrokerProcess;
 import dev.tidemark.server.node.FormatOptions;
 import java.io.IOException;
@@ -16,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 public record NodeStart(Map<String, String> configs, @Nullable FormatOptions format) {
   public BrokerProcess start() throws IOException, InterruptedException {
     return BrokerProcess.start(configs, format);
+  }
+
+  BrokerProcess startWithoutClients() throws IOException, InterruptedException {
+    return BrokerProcess.startWithoutClients(configs, format, Embedding.NONE);
   }
 
   /** Replaces port 0 in a development broker's configs with the ports that it bound. */

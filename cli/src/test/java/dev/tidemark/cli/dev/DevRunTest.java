@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.cli.Tidemark;
 import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.testing.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,10 +16,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How {@code tidemark dev} handles its data directory before the brokers are ready. */
@@ -44,7 +49,17 @@ class DevRunTest {
       write(folder.resolve("broker-" + id).resolve("meta.properties"), "version=1\n");
     }
     assertThatThrownBy(
-            () -> DevCluster.start(brokers, null, 0, 0, folder, DevSecurity.NONE, Map.of(), null))
+            () ->
+                DevCluster.start(
+                    brokers,
+                    null,
+                    0,
+                    0,
+                    folder,
+                    DevSecurity.NONE,
+                    Map.of(),
+                    new DevOverrides(Map.of()),
+                    null))
         .isInstanceOf(CommandException.class)
         .hasMessage(
             "%s holds a cluster of 3 brokers and cannot be started with %d; use --brokers 3, or choose another directory with --data-dir",
@@ -62,6 +77,11 @@ class DevRunTest {
   }
 
   private Process ephemeralDev(String flag, String... options) throws IOException {
+    return dev(
+        flag, Stream.concat(Stream.of("--port", "0"), Stream.of(options)).toArray(String[]::new));
+  }
+
+  private Process dev(String flag, String... options) throws IOException {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -72,8 +92,6 @@ class DevRunTest {
                 System.getProperty("java.class.path"),
                 Tidemark.class.getName(),
                 "dev",
-                "--port",
-                "0",
                 "--ephemeral"));
     command.addAll(List.of(options));
     return new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -90,6 +108,53 @@ class DevRunTest {
       assertThat(line).contains("data in").doesNotContain("after its start");
       dev.destroy();
       assertThat(dev.waitFor(TIMEOUT_NS, TimeUnit.NANOSECONDS)).isTrue();
+    } finally {
+      dev.destroyForcibly();
+    }
+  }
+
+  @Test
+  void aClientThatIsAlreadyRetryingGetsATopicWithThreeReplicasAndTheOverrides() throws Exception {
+    int port = FreePorts.take(3).get(0);
+    Map<String, Object> client =
+        Map.of(
+            "bootstrap.servers",
+            "127.0.0.1:" + port,
+            "reconnect.backoff.ms",
+            10,
+            "reconnect.backoff.max.ms",
+            10,
+            "retry.backoff.ms",
+            10,
+            "enable.idempotence",
+            false,
+            "enable.metrics.push",
+            false);
+    Process dev =
+        dev("-XX:TieredStopAtLevel=1", "--port", "" + port, "--override", "num.partitions=4");
+    try (var producer =
+        new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
+      assertThat(producer.partitionsFor("orders"))
+          .allSatisfy(partition -> assertThat(partition.replicas()).hasSize(3))
+          .hasSize(4);
+    } finally {
+      dev.destroyForcibly().waitFor();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "num.partitions=many,1,num.partitions,--override",
+    "log.dirs=elsewhere,2,--override log.dirs,--data-dir"
+  })
+  void aBadOverrideIsNamedAndLeavesNoData(String override, int code, String cause, String more)
+      throws Exception {
+    Process dev = ephemeralDev("-XX:TieredStopAtLevel=1", "--override", override);
+    try {
+      assertThat(dev.waitFor(TIMEOUT_NS, TimeUnit.NANOSECONDS)).isTrue();
+      assertThat(new String(dev.getInputStream().readAllBytes(), UTF_8)).contains(cause, more);
+      assertThat(dev.exitValue()).isEqualTo(code);
+      assertThat(folder).isEmptyDirectory();
     } finally {
       dev.destroyForcibly();
     }

@@ -165,16 +165,38 @@ public final class BrokerProcess {
   public static BrokerProcess start(
       Map<String, String> properties, @Nullable FormatOptions format, Embedding embedding)
       throws IOException, InterruptedException {
+    return startWithoutClients(properties, format, embedding).admitClients(1);
+  }
+
+  /**
+   * Starts a broker that is registered, but serves no client until {@link #admitClients}.
+   * Connections wait meanwhile.
+   */
+  public static BrokerProcess startWithoutClients(
+      Map<String, String> properties, @Nullable FormatOptions format, Embedding embedding)
+      throws IOException, InterruptedException {
     BrokerConfig config =
         BrokerConfig.parse(properties, new HeapBudget(Runtime.getRuntime().maxMemory()));
     config.warnings().forEach(LOG::warn);
     BrokerProcess process = new BrokerProcess(config, embedding);
+    return process.runOrStop(() -> process.open(format));
+  }
+
+  /**
+   * Begins to serve clients once the cluster has so many brokers, and returns this process. Stops
+   * it if that fails.
+   */
+  public BrokerProcess admitClients(int brokers) throws IOException, InterruptedException {
+    return runOrStop(() -> serve(requireNonNull(broker, "the broker is not running"), brokers));
+  }
+
+  private BrokerProcess runOrStop(Step step) throws IOException, InterruptedException {
     try {
-      process.open(format);
-      return process;
+      step.run();
+      return this;
     } catch (IOException | InterruptedException | RuntimeException e) {
       try {
-        process.stop();
+        stop();
       } catch (IOException | RuntimeException alsoFailed) {
         e.addSuppressed(alsoFailed);
       }
@@ -295,7 +317,14 @@ public final class BrokerProcess {
       peerGuard = new SeparateClusterGuard(config, started);
       peerGuard.start(logDirs.get(0));
     }
-    JoiningStart.awaitFounders(config, started);
+  }
+
+  private void serve(Broker started, int brokers) throws IOException, InterruptedException {
+    ClientGate gate = new ClientGate(config, started);
+    gate.awaitFounders();
+    gate.awaitBrokers(brokers);
+    NodeNetwork sockets = network();
+    boolean isBroker = config.cluster().isBroker();
     sockets.acceptClients(started.shardCount());
     monitoring.use(
         new NodeScraper(
@@ -450,7 +479,7 @@ public final class BrokerProcess {
    * If a step fails, threads, ports and locks are still released before the failure is thrown.
    */
   public void stop() throws IOException, InterruptedException {
-    List<StopStep> steps = new ArrayList<>();
+    List<Step> steps = new ArrayList<>();
     steps.add(links::close);
     if (peerGuard != null) {
       steps.add(peerGuard::close);
@@ -494,7 +523,7 @@ public final class BrokerProcess {
     }
   }
 
-  private void addShardStops(List<StopStep> steps) {
+  private void addShardStops(List<Step> steps) {
     steps.add(monitoring::stopJmx);
     steps.add(() -> stoppingShards = true);
     steps.add(control::stop);
@@ -525,7 +554,7 @@ public final class BrokerProcess {
    */
   public void kill() throws IOException, InterruptedException {
     crash();
-    List<StopStep> steps = new ArrayList<>();
+    List<Step> steps = new ArrayList<>();
     steps.add(links::close);
     if (peerGuard != null) {
       steps.add(peerGuard::close);
@@ -576,7 +605,7 @@ public final class BrokerProcess {
   }
 
   /** Runs all steps even if some throw, then throws the first failure. */
-  private static void runAll(Iterator<StopStep> steps) throws IOException, InterruptedException {
+  private static void runAll(Iterator<Step> steps) throws IOException, InterruptedException {
     if (!steps.hasNext()) {
       return;
     }
@@ -594,7 +623,7 @@ public final class BrokerProcess {
   }
 
   @FunctionalInterface
-  private interface StopStep {
+  private interface Step {
     void run() throws IOException, InterruptedException;
   }
 }

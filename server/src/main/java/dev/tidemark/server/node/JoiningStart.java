@@ -2,8 +2,6 @@ package dev.tidemark.server.node;
 
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.env.Directory;
-import dev.tidemark.node.Broker;
-import dev.tidemark.server.SystemClock;
 import dev.tidemark.server.fs.LogDirLock;
 import dev.tidemark.server.join.NodeJoin;
 import dev.tidemark.server.join.StoredConfigs;
@@ -12,7 +10,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,9 +17,6 @@ import org.slf4j.LoggerFactory;
 /** The steps that tidemark.form and tidemark.join add to a node's startup. */
 public final class JoiningStart {
   private static final Logger LOG = LoggerFactory.getLogger(JoiningStart.class);
-  private static final int DEFAULT_REPLICAS = 3;
-  private static final long FOUNDERS_TIMEOUT_MS = 30_000;
-  private static final long POLL_INTERVAL_MS = 50;
 
   private JoiningStart() {}
 
@@ -58,36 +52,5 @@ public final class JoiningStart {
     Map<String, String> all = new TreeMap<>(properties);
     all.putAll(StoredConfigs.missingIn(properties));
     return all;
-  }
-
-  /**
-   * Keeps clients out of a new cluster until its founders have joined. A topic that they created
-   * sooner would have too few replicas. Founders become voters only once they serve.
-   */
-  static void awaitFounders(BrokerConfig config, Broker node) throws InterruptedException {
-    int founders = Math.min(DEFAULT_REPLICAS, config.cluster().join().founders().size());
-    if (founders < 2 || !config.cluster().isBroker()) {
-      return;
-    }
-    long deadlineMs = SystemClock.INSTANCE.monotonicMs() + FOUNDERS_TIMEOUT_MS;
-    AtomicInteger voters = new AtomicInteger();
-    while (node.committedMetadata().topics().isEmpty()) {
-      node.knownVoters(known -> voters.set(known.size()));
-      // Two founders have one voter.
-      int joined =
-          founders == 2 ? node.committedMetadata().cluster().brokers().size() : voters.get();
-      if (joined >= founders) {
-        return;
-      }
-      if (SystemClock.INSTANCE.monotonicMs() >= deadlineMs) {
-        LOG.warn("Serving although some nodes of tidemark.form have not joined; see their logs.");
-        return;
-      }
-      Thread.sleep(POLL_INTERVAL_MS);
-    }
-    if (node.committedMetadata().cluster().brokers().size() == 1
-        && node.committedMetadata().cluster().controllers().isEmpty()) {
-      LOG.warn("Serving alone: no other node of tidemark.form has joined yet; see their logs.");
-    }
   }
 }

@@ -27,6 +27,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,16 +64,43 @@ public final class NodeConfigs {
   public NodeConfigs(
       Path file, Map<String, String> environment, Map<String, String> overrides, Path root)
       throws IOException {
+    this(warn -> ConfigFile.entries(file, warn), environment, overrides, root);
+  }
+
+  /**
+   * Like the constructor, for configs that a program has chosen in place of a file.
+   *
+   * @param origin the name of that program, for messages
+   */
+  public static NodeConfigs overriding(
+      Map<String, String> configs, String origin, Map<String, String> overrides)
+      throws IOException {
+    return new NodeConfigs(warn -> entries(configs, origin), Map.of(), overrides, Path.of("/"));
+  }
+
+  private static Map<String, ConfigEntry> entries(Map<String, String> configs, String origin) {
+    Map<String, ConfigEntry> entries = new TreeMap<>();
+    configs.forEach((key, value) -> entries.put(key, new ConfigEntry(value, origin)));
+    return entries;
+  }
+
+  /** The configs with the lowest priority. */
+  @FunctionalInterface
+  private interface Base {
+    Map<String, ConfigEntry> read(Consumer<String> warn) throws IOException;
+  }
+
+  private NodeConfigs(
+      Base base, Map<String, String> environment, Map<String, String> overrides, Path root)
+      throws IOException {
     Variables variables = new Variables(environment);
     this.apache = new ApacheVariables(variables, root, warnings);
     this.bitnami = new BitnamiVariables(variables, root);
-    all.putAll(ConfigFile.entries(file, warnings::add));
+    all.putAll(base.read(warnings::add));
     ConfigEntry logDirsOfFile = logDirs();
     override(bitnami.clientAuth());
     override(EnvironmentConfig.entries(variables.rest()));
-    Map<String, ConfigEntry> options = new TreeMap<>();
-    overrides.forEach((key, value) -> options.put(key, new ConfigEntry(value, "--override")));
-    override(options);
+    override(entries(overrides, "--override"));
     BrokerConfig config;
     try {
       resolvePlaceholders();

@@ -43,6 +43,7 @@ public final class EmbeddedEngine implements Engine {
       Map<String, String> nodeConfigs,
       String clusterId,
       String voters,
+      int awaitedBrokers,
       BiConsumer<String, String> onInitProducer)
       throws IOException, InterruptedException {
     FormatOptions format =
@@ -66,7 +67,10 @@ public final class EmbeddedEngine implements Engine {
     ClassLoader before = caller.getContextClassLoader();
     caller.setContextClassLoader(EmbeddedEngine.class.getClassLoader());
     try {
-      return new EmbeddedNode(BrokerProcess.start(nodeConfigs, format, hooks), hooks);
+      return new EmbeddedNode(
+          BrokerProcess.startWithoutClients(nodeConfigs, format, hooks)
+              .admitClients(awaitedBrokers),
+          hooks);
     } catch (InvalidConfigException e) { // that class is not visible to tests
       throw new IllegalArgumentException(e.getMessage(), e);
     } finally {

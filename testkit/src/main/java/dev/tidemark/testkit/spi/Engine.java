@@ -21,6 +21,7 @@ public interface Engine {
    * @param clusterId the cluster id for formatting an empty log directory
    * @param voters the initial voters, {@code ID@HOST:PORT:DIRECTORY_ID,...}; empty for a standalone
    *     node or one that is not a voter
+   * @param awaitedBrokers how many brokers the cluster must have before this one serves clients
    * @param onInitProducer called on the broker's thread with the transactional id and client id of
    *     each transactional producer that initializes
    */
@@ -28,6 +29,7 @@ public interface Engine {
       Map<String, String> configs,
       String clusterId,
       String voters,
+      int awaitedBrokers,
       BiConsumer<String, String> onInitProducer)
       throws IOException, InterruptedException;
 
