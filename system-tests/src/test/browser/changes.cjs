@@ -22,15 +22,16 @@ withPage(
     await user.follow("Topics");
     await change("Create a topic", { Name: "created", Partitions: "2" }, "2 partitions of 3 replicas");
     await user.follow("created");
+    await user.shows("p", "This topic has no records.");
+    await user.follow("Partitions and configs");
     await change("Change a config", { Config: "retention.ms", Value: "3600000" }, "604800000 -> 3600000");
 
     await page.goto(`${url}#/groups/billing`);
     await change("Reset offsets", { Topic: "orders", To: "2020-01-01 00:00" }, "orders-2: 1 -> 0");
 
     await page.goto(`${url}#/topics/orders/records`);
-    await user.shows("small", "Log start");
-    await page.getByLabel("Partition", { exact: true }).fill("");
-    await page.getByLabel("Search").fill("needle");
+    await user.shows("small", "Newest first");
+    await page.getByLabel("Search", { exact: true }).fill("needle");
     await user.press("Read");
     await user.shows("small", "2 records found. 3 of 3 partitions done.");
     await user.look("search-all");

@@ -40,13 +40,16 @@ async function topics(page) {
   const { press, follow, shows, look } = userOf(page);
   for (const key of ["Tab", "Tab", "Enter"]) await page.keyboard.press(key);
   await shows("tr", /^payments.*majority/);
+  await shows("summary", "Create a topic");
   await look("topics");
   await follow("payments");
+  await follow("Partitions and configs");
   await shows("pre", "tidemark.commit.slack=1");
   await press("Next page of partitions");
   await page.reload();
   await shows(".partition", "payments-12");
   await look("topic");
+  await page.goBack();
   await page.goBack();
   await shows("h1", "Topics");
 }
@@ -59,42 +62,41 @@ async function records(page) {
     await page.getByLabel(label, { exact: true }).fill(value);
     await press("Read");
   };
-  /** @param {string} offset */
-  const startsAt = (offset) => page.locator(`tbody tr:first-child[data-key="${offset}"]`).waitFor();
+  /** @param {number} offset */
+  const startsAt = (offset) => page.locator(`.record:first-child[data-key="0:${offset}"]`).waitFor();
   await follow("events"); // has no replica on the broker that serves the page
-  await follow("Browse records");
-  await startsAt("1,475");
+  await startsAt(1499);
+  await page.locator(".record summary").first().press("Enter");
   assert.equal(
-    await page.locator(".value code").first().innerText(),
-    '{\n  "id": 9007199254740993,\n  "note": "a, {b}",\n  "n": 1475\n}',
+    await page.locator(".whole pre").last().innerText(),
+    '{\n  "id": 9007199254740993,\n  "note": "a, {b}",\n  "n": 1499\n}',
   );
-  await press("Older");
-  await startsAt("1,450");
+  await press("Load older");
+  await page.locator('.record:last-child[data-key="0:1450"]').waitFor();
+  await page.getByLabel("Start at").selectOption("Offset");
   await submit("From offset", "7");
-  await startsAt("7");
+  await startsAt(7);
+  await press("Load older");
+  await startsAt(0);
+  await page.getByLabel("Start at").selectOption("Time");
   await submit("From time", "2024-01-01 14:01:40");
-  await startsAt("100");
+  await startsAt(100);
   await shows("time", "2024-01-01 14:01:40 CET");
   await submit("Search", "KEY-1234");
-  await startsAt("1,234");
-  await look("records", async () => {
-    const lines = await page
-      .locator("time, [data-label=Key] code")
-      .evaluateAll((all) => all.map((one) => one.getClientRects().length));
-    assert.deepEqual(lines, [1, 1]);
-  });
+  await startsAt(1234);
+  await look("records");
 
   await submit("Search", "");
-  await startsAt("100");
+  await startsAt(100);
   await press("Live tail");
-  await startsAt("1,499");
+  await startsAt(1499);
   const [base, token] = url.split("#token=");
   await page.request.post(`${base}api/dev/produce?topic=events&partition=0&broker=2`, {
     headers: { "Tidemark-Dev-Token": token },
     data: { records: [{ value: "just now" }] },
     failOnStatusCode: true,
   });
-  await shows("tbody tr:first-child", "just now");
+  await shows(".record:first-child", "just now");
   assert.equal(await page.locator(":focus").innerText(), "Stop live tail");
 }
 
@@ -112,7 +114,9 @@ async function groups(page) {
   await shows("tr", /^payments-1No commit400400/);
   await follow("payments-0");
   await shows(".records", markup);
-  assert.equal(await page.locator("tbody tr:first-child").getByText(markup).count(), 4);
+  await page.locator(".record summary").first().press("Enter");
+  await shows(".whole", "Headers");
+  assert.equal(await page.locator(".whole").getByText(markup).count(), 4);
   for (const protocol of ["classic", "consumer"]) {
     await follow("Groups");
     await shows("[data-label=Protocol]", new RegExp(`^${protocol}$`));

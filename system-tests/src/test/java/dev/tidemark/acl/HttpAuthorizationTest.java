@@ -42,6 +42,9 @@ class HttpAuthorizationTest {
   private static final String EVENTS = "/v1/topics/orders/partitions/0/events";
   private static final String CLUSTER_VIEW = "--cluster --operation describe";
 
+  /** No ACL: the route shows each user their own part. */
+  private static final String LOGIN = "login";
+
   /**
    * The ACL that each route needs, as options of {@code acl add}, and the status that it then
    * returns.
@@ -56,30 +59,38 @@ class HttpAuthorizationTest {
           new Expected("GET /metrics", CLUSTER_VIEW, 200),
           new Expected("GET /metrics/findings", CLUSTER_VIEW, 200),
           new Expected("GET /dashboard/api/findings", CLUSTER_VIEW, 200),
-          new Expected("GET /dashboard", CLUSTER_VIEW, 302),
-          new Expected("GET /dashboard/index.html", CLUSTER_VIEW, 200),
+          new Expected("GET /dashboard", LOGIN, 302),
+          new Expected("GET /dashboard/index.html", LOGIN, 200),
           new Expected("GET /dashboard/api/state", CLUSTER_VIEW, 200),
-          new Expected("GET /dashboard/api/groups", CLUSTER_VIEW, 200),
-          new Expected("GET /dashboard/api/topics", CLUSTER_VIEW, 200),
-          new Expected("GET /dashboard/api/group-list", CLUSTER_VIEW, 200),
+          new Expected("GET /dashboard/api/groups", LOGIN, 200),
+          new Expected("GET /dashboard/api/topics", LOGIN, 200),
+          new Expected("GET /dashboard/api/group-list", LOGIN, 200),
           new Expected("GET /dashboard/api/nodes", CLUSTER_VIEW, 200),
-          new Expected("GET /dashboard/api/transactions", CLUSTER_VIEW, 200),
+          new Expected("GET /dashboard/api/transactions", LOGIN, 200),
           new Expected("GET /dashboard/api/links", CLUSTER_VIEW, 200),
           new Expected("GET /dashboard/api/lost-tails", CLUSTER_VIEW, 200),
           new Expected("GET /dashboard/api/moves", CLUSTER_VIEW, 200),
-          new Expected("GET /dashboard/api/change", CLUSTER_VIEW, 200),
+          new Expected("GET /dashboard/api/change", LOGIN, 200),
+          new Expected("GET /dashboard/api/session", LOGIN, 200),
           // These are off by default. ConsoleChangesIT has their further permissions.
-          new Expected("POST /dashboard/api/change/create-topic", CLUSTER_VIEW, 403),
-          new Expected("POST /dashboard/api/change/topic-config", CLUSTER_VIEW, 403),
-          new Expected("POST /dashboard/api/change/reset-offsets", CLUSTER_VIEW, 403),
-          new Expected("POST /dashboard/api/change/replay", CLUSTER_VIEW, 403),
+          new Expected("POST /dashboard/api/change/produce", LOGIN, 403),
+          new Expected("POST /dashboard/api/change/create-topic", LOGIN, 403),
+          new Expected("POST /dashboard/api/change/topic-config", LOGIN, 403),
+          new Expected("POST /dashboard/api/change/reset-offsets", LOGIN, 403),
+          new Expected("POST /dashboard/api/change/replay", LOGIN, 403),
           // These need parameters, and the permissions in DashboardAuthorizationTest.
-          new Expected("GET /dashboard/api/topic", CLUSTER_VIEW, 400),
-          new Expected("GET /dashboard/api/group", CLUSTER_VIEW, 400),
+          new Expected("GET /dashboard/api/topic", LOGIN, 400),
+          new Expected("GET /dashboard/api/group", LOGIN, 400),
           new Expected("GET /dashboard/api/link", CLUSTER_VIEW, 400),
-          new Expected("GET /dashboard/api/records", CLUSTER_VIEW, 400),
+          new Expected("GET /dashboard/api/topic-partitions", LOGIN, 400),
           new Expected("GET /dashboard/api/lost-records", CLUSTER_VIEW, 400),
           new Expected("POST /dashboard/api/dev/kill", "--cluster --operation alter", 404),
+          new Expected(
+              "GET /dashboard/api/records?topic=orders&partition=0",
+              "--topic orders --operation read",
+              200),
+          new Expected(
+              "POST /dashboard/api/cursor?topic=orders", "--topic orders --operation read", 200),
           new Expected("GET " + RECORDS, "--topic orders --operation read", 200),
           new Expected("GET " + EVENTS + "?duration-ms=1", "--topic orders --operation read", 200),
           new Expected("GET /v1/topics/orders", "--topic orders --operation describe", 200),
@@ -123,7 +134,8 @@ class HttpAuthorizationTest {
 
     for (String acl : ROUTES.stream().map(Expected::acl).distinct().toList()) {
       boolean isPublic = acl.isEmpty();
-      if (!isPublic) {
+      boolean needsAcl = !isPublic && !acl.equals(LOGIN);
+      if (needsAcl) {
         nodes.allow(node, "alice", acl);
         nodes.allow(node, "bob", acl + " --deny");
       }
@@ -132,14 +144,15 @@ class HttpAuthorizationTest {
         for (String user : Arrays.asList(null, "unknown", "nobody", "bob", "alice")) {
           statuses.add(status(node, route.request(), user));
         }
+        int withoutAcl = needsAcl ? 403 : route.status();
         assertThat(statuses)
             .as(route.request())
             .isEqualTo(
                 isPublic
                     ? Collections.nCopies(5, route.status())
-                    : List.of(401, 401, 403, 403, route.status()));
+                    : List.of(401, 401, withoutAcl, withoutAcl, route.status()));
       }
-      if (!isPublic) {
+      if (needsAcl) {
         nodes.run(node, "admin", "acl remove --principal User:alice " + acl).requireSuccess();
       }
     }

@@ -197,7 +197,11 @@ final class GeneratedHttpRun {
             .path()
             .matches(
                 "/dashboard/api/(dev/.*|group|link|lost-records|change/(reset-offsets|replay))");
-    if (status < 400 || (onlyRejects && (status == 404 || status == 503))) {
+    // The generator knows only the bodies that the document describes.
+    boolean needsOtherBody = request.operation().path().equals("/dashboard/api/change/produce");
+    if (status < 400
+        || (needsOtherBody && status == 400)
+        || (onlyRejects && (status == 404 || status == 503))) {
       reached.add(request.operation());
     }
     if (status >= 400 && !response.body().isEmpty()) {

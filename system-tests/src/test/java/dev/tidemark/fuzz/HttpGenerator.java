@@ -85,23 +85,23 @@ final class HttpGenerator {
    * Valid values for the required query parameters of routes that the document does not describe.
    */
   private static final Map<String, Map<String, String>> REQUIRED =
-      Map.of(
-          "/dashboard/api/change/create-topic",
-          Map.of("topic", "previewed"),
-          "/dashboard/api/change/topic-config",
-          Map.of("topic", "a", "key", "retention.ms"),
-          "/dashboard/api/change/reset-offsets",
-          Map.of("group", "g", "topic", "a"),
-          "/dashboard/api/change/replay",
-          Map.of("broker", "1", "topic", "a", "partition", "0", "name", "0-1"),
-          "/dashboard/api/topic",
-          Map.of("name", "a"),
-          "/dashboard/api/group",
-          Map.of("id", "a"),
-          "/dashboard/api/records",
-          Map.of("topic", "a", "partition", "0"),
-          "/dashboard/api/lost-records",
-          Map.of("topic", "a", "partition", "0", "broker", "1", "name", "0-1", "offset", "0"));
+      Map.ofEntries(
+          Map.entry("/dashboard/api/change/create-topic", Map.of("topic", "previewed")),
+          Map.entry(
+              "/dashboard/api/change/topic-config", Map.of("topic", "a", "key", "retention.ms")),
+          Map.entry("/dashboard/api/change/reset-offsets", Map.of("group", "g", "topic", "a")),
+          Map.entry(
+              "/dashboard/api/change/replay",
+              Map.of("broker", "1", "topic", "a", "partition", "0", "name", "0-1")),
+          Map.entry("/dashboard/api/topic", Map.of("name", "a")),
+          Map.entry("/dashboard/api/group", Map.of("id", "a")),
+          Map.entry("/dashboard/api/records", Map.of("topic", "a", "partition", "0")),
+          Map.entry(
+              "/dashboard/api/lost-records",
+              Map.of("topic", "a", "partition", "0", "broker", "1", "name", "0-1", "offset", "0")),
+          Map.entry("/dashboard/api/change/produce", Map.of("topic", "a")),
+          Map.entry("/dashboard/api/cursor", Map.of("topic", "a")),
+          Map.entry("/dashboard/api/topic-partitions", Map.of("name", "a")));
 
   /** {@code statuses} are those that the document lists; empty if it allows any. */
   record Operation(

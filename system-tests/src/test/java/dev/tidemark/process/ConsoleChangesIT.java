@@ -96,7 +96,10 @@ class ConsoleChangesIT {
                 + Base64.getEncoder()
                     .encodeToString((user + ":" + password(user)).getBytes(UTF_8))));
     return Http.send(
-        "POST", url(broker) + "api/change/" + change, new byte[0], all.toArray(String[]::new));
+        "POST",
+        url(broker) + "api/change/" + change,
+        (change.startsWith("produce") ? "{\"value\":{\"text\":\"v\"}}" : "").getBytes(UTF_8),
+        all.toArray(String[]::new));
   }
 
   private static HttpResponse<String> change(String user, String change) throws Exception {
@@ -138,6 +141,7 @@ class ConsoleChangesIT {
     for (String asked :
         List.of(
             "create-topic?topic=denied",
+            "produce?topic=orders",
             "topic-config?topic=orders&key=retention.ms&value=1",
             "reset-offsets?group=billing&topic=orders&to=earliest",
             replay)) {

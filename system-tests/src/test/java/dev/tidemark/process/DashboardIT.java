@@ -154,6 +154,18 @@ class DashboardIT {
   @Test
   @Tag("slow")
   @Tag("console")
+  void theTokenTurnsTheFormsOn() throws Exception {
+    String[] parts = url.split("#token=", -1);
+    String create = parts[0] + "api/change/create-topic?topic=previewed";
+    String[] headers = {"Tidemark-Console", "true", "Tidemark-Dev-Token", "wrong"};
+    assertThat(Http.send("POST", create, new byte[0], headers).body()).contains("read-only");
+    headers[3] = parts[1];
+    assertThat(Http.send("POST", create, new byte[0], headers).body()).contains("Create previewed");
+  }
+
+  @Test
+  @Tag("slow")
+  @Tag("console")
   @Order(1) // the other tests add topics and move leaders
   void everyPageWorksByKeyboardAndUsersTextStaysText() throws Exception {
     try (var producer =

@@ -101,6 +101,7 @@ final class Console extends Workload {
         List.of(
             "/topics",
             "/topics/" + topic,
+            "/topics/" + topic + "/details",
             "/topics/" + topic + "/records?tail=1",
             "/groups",
             "/groups?sort=lag",

@@ -120,7 +120,7 @@ final class BrokerCalls {
     }
   }
 
-  private static String failure(int nodeId, IOException cause) {
+  static String failure(int nodeId, IOException cause) {
     return "No data from node %d: %s."
         .formatted(
             nodeId, Objects.requireNonNullElse(cause.getMessage(), "it closed the connection"));
@@ -133,7 +133,7 @@ final class BrokerCalls {
     return new Peer(LocalConnection.caller(local, user), new Node(local.config().nodeId(), "", 0));
   }
 
-  private Peer peer(int nodeId) throws IOException {
+  Peer peer(int nodeId) throws IOException {
     if (nodeId == local.config().nodeId()) {
       return self();
     }

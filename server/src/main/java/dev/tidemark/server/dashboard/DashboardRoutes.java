@@ -12,6 +12,7 @@ import dev.tidemark.server.http.LocalBroker;
 import dev.tidemark.server.http.Parameters;
 import dev.tidemark.server.http.Route;
 import dev.tidemark.server.http.RouteRule;
+import dev.tidemark.server.http.Viewer;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,6 +29,8 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.jspecify.annotations.Nullable;
 
 /** The routes under {@code /dashboard}. */
 public final class DashboardRoutes {
@@ -35,6 +38,15 @@ public final class DashboardRoutes {
       "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
   private static final Pattern FILE = Pattern.compile("[A-Za-z][A-Za-z.-]*\\.(html|css|js|svg)");
   private static final int MAX_PARTITIONS = 12;
+
+  /**
+   * What the pages adapt to.
+   *
+   * @param user null if nobody logs in
+   * @param cluster whether the user may see the pages about the cluster
+   * @param changes whether the forms are on
+   */
+  record Session(@Nullable String user, boolean cluster, boolean changes) {}
 
   private final ClusterOverview overview;
   private final PageRoutes pages;
@@ -57,7 +69,11 @@ public final class DashboardRoutes {
     LayoutCache layouts = new LayoutCache(local);
     this.overview = new ClusterOverview(local, new BrokerPoller(local, callers), layouts);
     this.pages = new PageRoutes(local, layouts, new ConcurrentHashMap<>(), pageWorkers, callers);
-    this.changes = new ChangeRoutes(pages, changeWorker);
+    this.changes =
+        new ChangeRoutes(
+            pages,
+            changeWorker,
+            call -> controls.get().filter(dev -> hasToken(call, dev)).isPresent());
     this.worker = worker;
     this.controls = controls;
   }
@@ -72,7 +88,7 @@ public final class DashboardRoutes {
         Route.get(
             "/dashboard",
             SAME_ORIGIN,
-            view,
+            RouteRule.FILTERED,
             (call, parameters) ->
                 CompletableFuture.completedFuture(
                     HttpReply.text(HttpResponseStatus.FOUND, "/dashboard/")
@@ -80,8 +96,9 @@ public final class DashboardRoutes {
         Route.get(
             "/dashboard/{file}",
             SAME_ORIGIN,
-            view,
+            RouteRule.FILTERED,
             (call, parameters) -> CompletableFuture.completedFuture(file(parameters.text("file")))),
+        Route.get("/dashboard/api/session", SAME_ORIGIN, RouteRule.FILTERED, this::session),
         Route.get(
             "/dashboard/api/state",
             SAME_ORIGIN,
@@ -130,6 +147,18 @@ public final class DashboardRoutes {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private CompletableFuture<HttpReply> session(HttpCall call, Parameters parameters) {
+    KafkaPrincipal user = call.principal();
+    return CompletableFuture.supplyAsync(
+        () ->
+            JsonReply.of(
+                new Session(
+                    user.equals(KafkaPrincipal.ANONYMOUS) ? null : user.getName(),
+                    new Viewer(pages.local(), call).mayDescribeCluster(),
+                    changes.isEnabled(call))),
+        pages.workers());
   }
 
   private CompletableFuture<HttpReply> state(HttpCall call, Parameters parameters) {

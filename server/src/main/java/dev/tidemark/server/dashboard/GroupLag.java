@@ -52,6 +52,10 @@ final class GroupLag {
     return group.topics().filter(visible::contains).toList();
   }
 
+  int countVisible(List<TopicPartition> partitions) {
+    return (int) partitions.stream().filter(one -> visible.contains(one.topic())).count();
+  }
+
   List<Row> rows(GroupDescription group) {
     Map<TopicPartition, String> owners = new HashMap<>();
     group

@@ -76,6 +76,9 @@ record GroupPages(ClusterLayout layout, BrokerCalls calls, Viewer viewer) {
     all.stream()
         .filter(one -> one.groupId().contains(filter))
         .forEach(one -> byId.put(one.groupId(), one));
+    if (!viewer.mayDescribeCluster()) {
+      byId.keySet().retainAll(viewer.allowed(DESCRIBE, GROUP, byId.keySet()));
+    }
     return List.copyOf(byId.values());
   }
 
@@ -119,14 +122,15 @@ record GroupPages(ClusterLayout layout, BrokerCalls calls, Viewer viewer) {
                         HttpResponseStatus.NOT_FOUND,
                         Errors.GROUP_ID_NOT_FOUND.name(),
                         "There is no group " + id + "."));
+    GroupLag lag = new GroupLag(layout, calls, viewer, List.of(group));
     List<GroupLag.Row> partitions =
-        new GroupLag(layout, calls, viewer, List.of(group))
-            .rows(group).stream()
-                .sorted((a, b) -> LARGEST_FIRST.compare(a.lag(), b.lag()))
-                .toList();
+        lag.rows(group).stream().sorted((a, b) -> LARGEST_FIRST.compare(a.lag(), b.lag())).toList();
     List<Member> members =
         group.members().stream()
-            .map(one -> new Member(one.id(), one.clientId(), one.host(), one.assignment().size()))
+            .map(
+                one ->
+                    new Member(
+                        one.id(), one.clientId(), one.host(), lag.countVisible(one.assignment())))
             .sorted(Comparator.comparing(Member::id))
             .toList();
     return new Detail(

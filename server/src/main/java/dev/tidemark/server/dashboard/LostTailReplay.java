@@ -12,14 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
@@ -30,15 +28,13 @@ record LostTailReplay(BrokerCalls.Peer leader, TopicPartition partition) {
   private static final int MAX_BYTES = 4 << 20;
   private static final int MAX_RECORDS = 10_000;
   private static final Duration MAX_DURATION = Duration.ofSeconds(45);
-  private static final int PRODUCE_VERSION = 12;
 
   static Change plan(PageRoutes.Request in) {
     TopicPartition partition = in.parameters().partition();
+    in.viewer().require(AclOperation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
     in.viewer().require(AclOperation.READ, ResourceType.TOPIC, partition.topic());
     in.viewer().require(AclOperation.WRITE, ResourceType.TOPIC, partition.topic());
-    if (Topic.isInternal(partition.topic())) {
-      throw HttpException.invalid("Only its coordinator can write to " + partition.topic() + ".");
-    }
+    Change.requireWritable(partition.topic());
     int brokerId = (int) in.parameters().number("broker", 0, Integer.MAX_VALUE);
     LostTailId id =
         new LostTailId(
@@ -100,7 +96,7 @@ record LostTailReplay(BrokerCalls.Peer leader, TopicPartition partition) {
             "A second replay would write them again. Finish with 'tidemark lost-tail drop "
                 + id
                 + "'.");
-    return new Change(effects, warnings, effects.toString(), () -> write(missing));
+    return Change.of(effects, warnings, effects.toString(), () -> write(missing));
   }
 
   private static int records(List<RecordBatch> batches) {
@@ -114,7 +110,7 @@ record LostTailReplay(BrokerCalls.Peer leader, TopicPartition partition) {
         if (System.nanoTime() - endNs > 0) {
           Change.check(Errors.REQUEST_TIMED_OUT.code(), "It took too long.");
         }
-        write(batch);
+        long unused = Change.produce(leader, partition, withoutProducer(batch));
       } catch (HttpException e) {
         throw HttpException.unknownOutcome(
             Errors.UNKNOWN_SERVER_ERROR,
@@ -122,27 +118,6 @@ record LostTailReplay(BrokerCalls.Peer leader, TopicPartition partition) {
                 .formatted(batch.baseOffset(), e.getMessage()));
       }
     }
-  }
-
-  private void write(RecordBatch batch) {
-    var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(Change.TIMEOUT_MS);
-    var data =
-        new ProduceRequestData.PartitionProduceData()
-            .setIndex(partition.partition())
-            .setRecords(withoutProducer(batch));
-    request
-        .topicData()
-        .add(
-            new ProduceRequestData.TopicProduceData()
-                .setName(partition.topic())
-                .setPartitionData(List.of(data)));
-    ((ProduceResponseData) Change.send(leader, request, PRODUCE_VERSION))
-        .responses()
-        .forEach(
-            topic ->
-                topic
-                    .partitionResponses()
-                    .forEach(one -> Change.check(one.errorCode(), one.errorMessage())));
   }
 
   /** The old sequence numbers would be rejected, or disturb a producer that is still running. */

@@ -65,7 +65,7 @@ record OffsetReset(PageRoutes.Request in, GroupDescription group, String topic) 
               .formatted(partitions.get(i), Objects.toString(old, "no offset"), targets.get(i)));
       skipped += Math.max(0, targets.get(i) - Math.max(starts.get(i), old == null ? 0 : old));
     }
-    return new Change(
+    return Change.of(
         effects,
         skipped == 0
             ? List.of()

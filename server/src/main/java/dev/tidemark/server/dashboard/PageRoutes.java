@@ -36,7 +36,8 @@ record PageRoutes(
    * A page's data.
    *
    * @param gaps the reasons why it is incomplete
-   * @param partitions the size of the cluster, which sets how often the page polls
+   * @param partitions the size of the cluster, which sets how often the page polls; 0 for a user
+   *     who may not describe the cluster
    */
   record Envelope(Object data, List<String> gaps, boolean stale, int partitions) {}
 
@@ -46,6 +47,10 @@ record PageRoutes(
       boolean stale,
       BrokerCalls calls,
       Viewer viewer) {
+    HttpCall call() {
+      return viewer.call();
+    }
+
     String filter() {
       return parameters.text("filter", "");
     }
@@ -75,16 +80,22 @@ record PageRoutes(
     }
 
     HttpReply reply(Object data) {
-      return JsonReply.of(new Envelope(data, calls.gaps(), stale, layout.totals().partitions()));
+      int partitions = viewer.mayDescribeCluster() ? layout.totals().partitions() : 0;
+      return JsonReply.of(new Envelope(data, calls.gaps(), stale, partitions));
     }
   }
 
   List<Route> routes() {
     return List.of(
-        page("topics", in -> in.topics().list(in.filter(), in.page()), "filter", "page"),
-        page("topic", in -> in.topics().describe(in.parameters().text("name")), "name"),
-        page("group-list", PageRoutes::groups, "filter", "page", "sort"),
-        page(
+        filteredPage("topics", in -> in.topics().list(in.filter(), in.page()), "filter", "page"),
+        filteredPage("topic", in -> in.topics().describe(in.parameters().text("name")), "name"),
+        filteredPage(
+            "topic-partitions",
+            in -> in.topics().partitions(in.parameters().text("name"), in.page()),
+            "name",
+            "page"),
+        filteredPage("group-list", PageRoutes::groups, "filter", "page", "sort"),
+        filteredPage(
             "group",
             in ->
                 in.groups().describe(in.parameters().text("id"), in.page(), in.page("member-page")),
@@ -92,9 +103,12 @@ record PageRoutes(
             "page",
             "member-page"),
         Route.get(
-            API + "groups", SAME_ORIGIN, VIEW, onWorker(in -> JsonReply.of(in.groups().byLag("")))),
+            API + "groups",
+            SAME_ORIGIN,
+            RouteRule.FILTERED,
+            onWorker(in -> JsonReply.of(in.groups().byLag("")))),
         page("nodes", in -> new NodesPage(in.layout(), in.calls(), callers).describe()),
-        page(
+        filteredPage(
             "transactions",
             in ->
                 new TransactionsPage(in.layout(), in.calls(), in.viewer())
@@ -121,10 +135,22 @@ record PageRoutes(
             "name",
             "offset",
             "max-records"),
+        // POST, since the positions of many partitions do not fit in a request line.
+        Route.post(
+            API + "cursor",
+            RouteRule.topic(READ, Parameters::topic),
+            onWorker(PageRoutes::cursor),
+            "topic",
+            "partition",
+            "offset",
+            "timestamp",
+            "direction",
+            "search",
+            "max-records"),
         Route.get(
             API + "records",
             LOOPBACK,
-            VIEW,
+            RouteRule.topic(READ, Parameters::topic),
             onWorker(PageRoutes::records),
             "topic",
             "partition",
@@ -143,8 +169,13 @@ record PageRoutes(
     return new LinkPages(in.layout(), in.calls(), in.viewer(), trends);
   }
 
+  private static HttpReply cursor(Request in) {
+    HttpReply reply = JsonReply.of(new CursorStep(in).run());
+    in.call().reserve(reply.body().length);
+    return reply;
+  }
+
   private static HttpReply records(Request in) {
-    in.viewer().require(READ, ResourceType.TOPIC, in.parameters().partition().topic());
     return new RecordsPage(in.layout(), in.calls()).read(in.parameters(), in.maxRecords());
   }
 
@@ -163,6 +194,16 @@ record PageRoutes(
   private Route page(String name, Function<Request, Object> data, String... query) {
     return Route.get(
         API + name, SAME_ORIGIN, VIEW, onWorker(in -> in.reply(data.apply(in))), query);
+  }
+
+  /** A page that shows each user what their ACLs allow. */
+  private Route filteredPage(String name, Function<Request, Object> data, String... query) {
+    return Route.get(
+        API + name,
+        SAME_ORIGIN,
+        RouteRule.FILTERED,
+        onWorker(in -> in.reply(data.apply(in))),
+        query);
   }
 
   private Route.Handler onWorker(Function<Request, HttpReply> handler) {

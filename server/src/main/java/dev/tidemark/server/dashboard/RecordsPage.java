@@ -1,6 +1,5 @@
 package dev.tidemark.server.dashboard;
 
-import dev.tidemark.protocol.FetchedPartitionData;
 import dev.tidemark.server.dashboard.BrokerCalls.Peer;
 import dev.tidemark.server.http.HttpReply;
 import dev.tidemark.server.http.Parameters;
@@ -8,21 +7,15 @@ import dev.tidemark.server.records.FetchedRecords;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.List;
-import java.util.Objects;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.message.FetchRequestData;
-import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
-import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
-import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /**
- * Reads records from a partition's leader. The routes under {@code /v1} redirect if this broker has
- * no replica, and a page cannot follow a redirect to another origin.
+ * Reads whole records from a partition's leader. The routes under {@code /v1} redirect if this
+ * broker has no replica, and a page cannot follow a redirect to another origin.
  */
 record RecordsPage(ClusterLayout layout, BrokerCalls calls) {
-  private static final int FETCH_VERSION = 12;
   private static final int FETCH_BYTES = 256 << 10;
 
   /**
@@ -61,22 +54,8 @@ record RecordsPage(ClusterLayout layout, BrokerCalls calls) {
 
   private static ByteBuffer fetch(Peer leader, TopicPartition partition, long offset)
       throws IOException {
-    var position =
-        new FetchPartition()
-            .setPartition(partition.partition())
-            .setFetchOffset(offset)
-            .setPartitionMaxBytes(FETCH_BYTES);
-    var request = new FetchRequestData();
-    request
-        .topics()
-        .add(new FetchTopic().setTopic(partition.topic()).setPartitions(List.of(position)));
-    var response = (FetchResponseData) leader.call(request, FETCH_VERSION);
-    BrokerCalls.check(response.errorCode());
-    if (response.responses().isEmpty()) {
-      throw new IOException("a quota throttles the read");
-    }
-    var data = response.responses().get(0).partitions().get(0);
-    BrokerCalls.check(data.errorCode());
-    return Objects.requireNonNullElse(FetchedPartitionData.recordsOf(data), ByteBuffer.allocate(0));
+    return FetchedBatches.bytesOf(
+        FetchedBatches.fetch(
+            leader, partition, offset, FETCH_BYTES, IsolationLevel.READ_UNCOMMITTED));
   }
 }

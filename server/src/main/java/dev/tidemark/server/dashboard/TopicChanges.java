@@ -43,7 +43,7 @@ final class TopicChanges {
                 partitions == 1 ? "partition" : "partitions",
                 count(replicas),
                 replicas == 1 ? "replica" : "replicas");
-    return new Change(
+    return Change.of(
         List.of(effect),
         replicas == 1 ? List.of("With one replica, the loss of a disk loses records.") : List.of(),
         effect,
@@ -76,7 +76,7 @@ final class TopicChanges {
     alter(in.calls(), topic, key, value, true);
     String before = in.layout().configOf(topic, key);
     String after = value == null ? in.layout().configOf(null, key) : value;
-    return new Change(
+    return Change.of(
         List.of("%s: %s -> %s".formatted(key, before, after)),
         warnings(key, before, after.strip()),
         before,

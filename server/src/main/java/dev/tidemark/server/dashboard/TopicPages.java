@@ -1,6 +1,9 @@
 package dev.tidemark.server.dashboard;
 
+import static org.apache.kafka.common.acl.AclOperation.ALTER_CONFIGS;
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
 import static org.apache.kafka.common.acl.AclOperation.DESCRIBE_CONFIGS;
+import static org.apache.kafka.common.acl.AclOperation.WRITE;
 import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
 import dev.tidemark.server.contract.Contract;
@@ -17,10 +20,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopic;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.jspecify.annotations.Nullable;
 
 /** The list of topics, and one topic's contract and configs. */
@@ -28,24 +35,39 @@ record TopicPages(ClusterLayout layout, BrokerCalls calls, Viewer viewer) {
   /**
    * A topic in the list.
    *
-   * @param sizeBytes the sum of the replicas on the brokers that responded
+   * @param sizeBytes the sum of the replicas on the brokers that responded; null without Describe
+   *     on the cluster
    * @param rules null without DescribeConfigs on the topic
    */
-  record Row(ClusterLayout.TopicCounts counts, long sizeBytes, @Nullable TopicRules rules) {}
+  record Row(
+      ClusterLayout.TopicCounts counts, @Nullable Long sizeBytes, @Nullable TopicRules rules) {}
 
-  /** All but {@code topic} are null without DescribeConfigs on the topic. */
+  /** The contract, configs and retention are null without DescribeConfigs on the topic. */
   record Detail(
       Row topic,
       @Nullable Contract contract,
       @Nullable Map<String, String> configs,
-      @Nullable String retention) {}
+      @Nullable String retention,
+      boolean mayWrite,
+      boolean mayConfigure) {}
+
+  /** An offset is null if the leader did not respond. */
+  record PartitionRow(
+      PartitionFacts facts, @Nullable Long logStartOffset, @Nullable Long highWatermark) {}
 
   /** Lists users' topics before internal ones, each with the worst first. */
   Page<Row> list(String filter, int requestedPage) {
+    List<String> names =
+        layout.topics().stream()
+            .map(TopicLayout::name)
+            .filter(one -> one.contains(filter))
+            .toList();
+    Set<String> visible =
+        viewer.mayDescribeCluster() ? Set.copyOf(names) : viewer.allowed(DESCRIBE, TOPIC, names);
     Page<TopicLayout> page =
         Page.of(
             layout.topics().stream()
-                .filter(topic -> topic.name().contains(filter))
+                .filter(topic -> visible.contains(topic.name()))
                 .sorted(
                     Comparator.comparing(
                         TopicLayout::counts,
@@ -58,17 +80,42 @@ record TopicPages(ClusterLayout layout, BrokerCalls calls, Viewer viewer) {
   }
 
   Detail describe(String name) {
-    TopicLayout topic = layout.requireTopic(name);
+    TopicLayout topic = requireVisible(name);
     Row row = rows(List.of(topic)).get(0);
+    boolean mayWrite = !topic.counts().internal() && viewer.may(WRITE, TOPIC, name);
     if (row.rules() == null) {
-      return new Detail(row, null, null, null);
+      return new Detail(row, null, null, null, mayWrite, false);
     }
     ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
     return new Detail(
         row,
         topic.contract(),
         new TreeMap<>(layout.image().configs().configMapForResource(resource)),
-        retention(name));
+        retention(name),
+        mayWrite,
+        viewer.may(ALTER_CONFIGS, TOPIC, name));
+  }
+
+  /** What Metadata and ListOffsets tell, for a user who may not see the replicas' own state. */
+  Page<PartitionRow> partitions(String name, int requestedPage) {
+    Page<PartitionFacts> page = Page.of(requireVisible(name).partitions(), requestedPage);
+    Function<PartitionFacts, TopicPartition> id = one -> new TopicPartition(name, one.partition());
+    Set<TopicPartition> ids = page.rows().stream().map(id).collect(Collectors.toSet());
+    LogOffsets offsets = new LogOffsets(layout, calls);
+    var starts = offsets.at(ids, ListOffsetsRequest.EARLIEST_TIMESTAMP);
+    var ends = offsets.at(ids, ListOffsetsRequest.LATEST_TIMESTAMP);
+    return page.withRows(
+        page.rows().stream()
+            .map(one -> new PartitionRow(one, starts.get(id.apply(one)), ends.get(id.apply(one))))
+            .toList());
+  }
+
+  /** Checks the permission first, so that the error does not tell whether the topic exists. */
+  private TopicLayout requireVisible(String name) {
+    if (!viewer.mayDescribeCluster()) {
+      viewer.require(DESCRIBE, TOPIC, name);
+    }
+    return layout.requireTopic(name);
   }
 
   private String retention(String topic) {
@@ -96,13 +143,13 @@ record TopicPages(ClusterLayout layout, BrokerCalls calls, Viewer viewer) {
   private List<Row> rows(List<TopicLayout> topics) {
     Set<String> configurable =
         viewer.allowed(DESCRIBE_CONFIGS, TOPIC, topics.stream().map(TopicLayout::name).toList());
-    Map<String, Long> sizes = sizes(topics);
+    Map<String, Long> sizes = viewer.mayDescribeCluster() ? sizes(topics) : null;
     return topics.stream()
         .map(
             topic ->
                 new Row(
                     topic.counts(),
-                    sizes.getOrDefault(topic.name(), 0L),
+                    sizes == null ? null : sizes.getOrDefault(topic.name(), 0L),
                     configurable.contains(topic.name()) ? topic.rules() : null))
         .toList();
   }

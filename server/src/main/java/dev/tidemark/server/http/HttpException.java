@@ -109,6 +109,11 @@ public final class HttpException extends RuntimeException {
 
   /** A browser's EventSource gives up for good on any status but 200. */
   HttpReply replyTo(HttpCall call) {
+    if (isForConsoleWindow(call)) {
+      HttpReply text =
+          HttpReply.text(HttpResponseStatus.valueOf(status), String.valueOf(getMessage()));
+      return new HttpReply(text.status(), text.contentType(), text.body(), reply().headers());
+    }
     if (!isRetriable()
         || !call.method().equals("GET")
         || !call.header("Accept").equals("text/event-stream")) {
@@ -118,6 +123,12 @@ public final class HttpException extends RuntimeException {
         "retry: %s000\nevent: failure\ndata: %s\n"
             .formatted(headers.getOrDefault("Retry-After", "1"), new String(reply().body(), UTF_8));
     return HttpReply.ok("text/event-stream", event.getBytes(UTF_8));
+  }
+
+  /** Whether a browser would show the response itself, as after a canceled login. */
+  private static boolean isForConsoleWindow(HttpCall call) {
+    return call.header("Accept").startsWith("text/html,application/xhtml+xml")
+        && call.uri().getRawPath().matches(".*/dashboard/?");
   }
 
   private boolean isRetriable() {

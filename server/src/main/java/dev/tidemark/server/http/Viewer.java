@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
@@ -20,6 +21,11 @@ public record Viewer(LocalBroker local, HttpCall call) {
 
   public boolean may(AclOperation operation, ResourceType type, String name) {
     return !allowed(operation, type, List.of(name)).isEmpty();
+  }
+
+  /** Whether the user has Describe on the cluster, which reveals every topic's and group's name. */
+  public boolean mayDescribeCluster() {
+    return may(AclOperation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
   }
 
   /** Returns those names on which the user may perform the operation. */

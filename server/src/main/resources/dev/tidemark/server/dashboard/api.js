@@ -14,9 +14,9 @@ export function devToken() {
 export async function request(path, query = {}, options = {}) {
   const search = new URLSearchParams(Object.entries(query).map(([name, value]) => [name, String(value)]));
   const response = await fetch(`${path}?${search}`, {
-    headers: { "Tidemark-Dev-Token": devToken() },
     signal: AbortSignal.timeout(15_000),
     ...options,
+    headers: { "Tidemark-Dev-Token": devToken(), ...options.headers },
   }).catch(() => {
     throw new Error("The broker does not respond.");
   });

@@ -2,33 +2,30 @@
 
 import { request } from "./api.js";
 import { button, h, messageOf, parseTime, set } from "./dom.js";
-import { input } from "./widgets.js";
+import { session } from "./session.js";
+import { input, labeled } from "./widgets.js";
 
 /** Longer than the broker works on a change, so that its outcome is known. */
 const TIMEOUT_MS = 90_000;
 
-/** @type {Promise<{enabled: boolean}> | null} */
-let settings = null;
-
-/** @param {string} kind @param {Query} query @returns {Promise<Change>} */
-const send = (kind, query) =>
+/** @param {string} kind @param {ChangeRequest} change @returns {Promise<Change>} */
+const send = (kind, { query, body }) =>
   request(`api/change/${kind}`, query, {
     method: "POST",
     headers: { "Tidemark-Console": "true" },
+    body,
     signal: AbortSignal.timeout(TIMEOUT_MS),
   });
 
 /**
- * Returns a form that appears only if this broker allows changes.
- * @param {string} title
+ * Has a form preview its change, and returns the element in which the user then confirms it.
+ * @param {HTMLElement} form
  * @param {string} kind
- * @param {Record<string, HTMLInputElement>} fields by label
- * @param {() => Query} query
+ * @param {() => ChangeRequest} read
+ * @param {(change: Change) => HTMLElement[]} onApplied
  */
-function changeForm(title, kind, fields, query) {
+export function confirmation(form, kind, read, onApplied) {
   const result = set(h("div.stack"), { role: "status" });
-  const labels = Object.entries(fields).map(([label, field]) => h("label", h("small", label), field));
-  const form = h("form.seek", ...labels, h("button", "Preview"));
   let latest = 0;
 
   /** @param {() => Promise<HTMLElement[]>} step */
@@ -38,33 +35,43 @@ function changeForm(title, kind, fields, query) {
     const content = await step().catch((error) => [h("p.notice.bad", messageOf(error))]);
     if (mine === latest) result.replaceChildren(...content);
   };
-  /** @param {Query} confirmed */
-  const apply = async (confirmed) => {
-    const { effects } = await send(kind, confirmed);
-    dispatchEvent(new Event("refresh"));
-    return [h("pre", effects.join("\n")), h("p.good", "Done.")];
-  };
   const preview = async () => {
-    const previewed = query();
-    const { effects, warnings, confirm } = await send(kind, previewed);
-    const confirmation = button("Apply", () => show(() => apply({ ...previewed, confirm })), { primary: true });
-    return [h("pre", effects.join("\n")), ...warnings.map((text) => h("p.warn", text)), h("div.row", confirmation)];
+    const { query, body } = read();
+    const { effects, warnings, confirm } = await send(kind, { query, body });
+    const apply = async () => onApplied(await send(kind, { query: { ...query, confirm }, body }));
+    const applier = button("Apply", () => show(apply), { primary: true });
+    return [h("pre", effects.join("\n")), ...warnings.map((text) => h("p.warn", text)), h("div.row", applier)];
   };
   form.oninput = () => show(async () => []);
   form.onsubmit = (event) => {
     event.preventDefault();
     show(preview);
   };
+  return result;
+}
 
-  const holder = h("div.contents");
-  settings ??= request("api/change");
-  settings.then(
-    ({ enabled }) => enabled && holder.append(h("details.card.change", h("summary", title), form, result)),
-    () => {
-      settings = null;
-    },
+/**
+ * Returns a form that appears only if this broker allows changes.
+ * @param {string} title
+ * @param {string} kind
+ * @param {Record<string, HTMLInputElement>} fields by label
+ * @param {() => Query} query
+ */
+function changeForm(title, kind, fields, query) {
+  if (!session.changes) return h("div.contents");
+  const labels = Object.entries(fields).map(([label, field]) => labeled(label, field));
+  const form = h("form.seek", ...labels, h("button", "Preview"));
+  /** @param {Change} change */
+  const onApplied = ({ effects }) => {
+    dispatchEvent(new Event("refresh"));
+    return [h("pre", effects.join("\n")), h("p.good", "Done.")];
+  };
+  return h(
+    "details.card.change",
+    h("summary", title),
+    form,
+    confirmation(form, kind, () => ({ query: query() }), onApplied),
   );
-  return holder;
 }
 
 /** @param {Record<string, HTMLInputElement>} fields */

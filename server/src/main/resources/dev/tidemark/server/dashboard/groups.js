@@ -52,7 +52,7 @@ export const groupPage = (signal, id) => [
 /** @param {PageData["group"]} group */
 function detail({ state, protocol, coordinator, lag, members, partitions }) {
   const lags = partitions.rows.map(({ topic, partition, committed, endOffset, lag, memberId }) => [
-    link(`${topic}-${partition}`, ["topics", topic, "records"], { partition, offset: committed ?? 0 }),
+    link(`${topic}-${partition}`, ["topics", topic], { partition, offset: committed ?? 0 }),
     committed === null ? badge("No commit", "muted") : number(committed),
     known(endOffset),
     known(lag),

@@ -92,7 +92,7 @@ const rate = (limit) => (limit > Number.MAX_SAFE_INTEGER ? "unlimited" : `${byte
 
 /** @param {Mirror} mirror */
 const mirrorRow = ({ topic, partition, state, problem, highWatermark, sourceHighWatermark, lagOffsets, lagMs }) => [
-  link(`${topic}-${partition}`, ["topics", topic]),
+  link(`${topic}-${partition}`, ["topics", topic, "details"]),
   h("span", stateBadge(state), problem && h("small", ` ${problem}`)),
   known(highWatermark),
   known(sourceHighWatermark),

@@ -5,7 +5,7 @@ import { replayForm } from "./changes.js";
 import { badge, button, dateTime, h, number, plural, render } from "./dom.js";
 import { paced, poll } from "./poll.js";
 import { currentDiagnosis } from "./problems.js";
-import { recordTable } from "./record-table.js";
+import { RecordList } from "./record-list.js";
 import { changeQuery, currentRoute, link } from "./router.js";
 import { card, filterBox, heading, live, liveData, pager, table, tile } from "./widgets.js";
 
@@ -81,11 +81,15 @@ function row({ id, entry }) {
 }
 
 /** @type {View} */
-export const lostTailPage = (signal, id) => [
-  heading(`Lost tail ${id}`),
-  replayForm(partsOf(id)),
-  live(signal, async () => ({ content: await detail(id), intervalMs: Infinity })),
-];
+export function lostTailPage(signal, id) {
+  const list = new RecordList("");
+  return [
+    heading(`Lost tail ${id}`),
+    replayForm(partsOf(id)),
+    live(signal, async () => ({ content: await detail(id, list), intervalMs: Infinity })),
+    card("", list.element),
+  ];
+}
 
 /** @param {string} id */
 function partsOf(id) {
@@ -93,8 +97,8 @@ function partsOf(id) {
   return { broker, topic, partition, name };
 }
 
-/** @param {string} id */
-async function detail(id) {
+/** @param {string} id @param {RecordList} list */
+async function detail(id, list) {
   /** @type {Envelope & {data: PageData["lost-tails"]}} */
   const { data, gaps } = await request("api/lost-tails", { filter: id });
   const tail = data.tails.rows.find((one) => one.id === id);
@@ -103,6 +107,11 @@ async function detail(id) {
   const offset = Number(currentRoute().query.offset ?? 0);
   /** @type {Pick<RecordPage, "records" | "nextOffset">} */
   const { records, nextOffset } = await request("api/lost-records", { ...partsOf(id), offset });
+  const partition = Number(partsOf(id).partition);
+  list.show(
+    records.map((record) => ({ ...record, partition })),
+    "No records were kept from here on.",
+  );
   return [
     card(
       "",
@@ -112,17 +121,13 @@ async function detail(id) {
       h("small", "A producer may have sent some of these again. This command marks those of idempotent producers:"),
       h("pre", `tidemark lost-tail show ${id}`),
     ),
-    card(
-      "",
-      h(
-        "div.row",
-        h("h2", "Lost records"),
-        button("First", () => changeQuery({ offset: "" }), { disabled: offset === 0 }),
-        button("Next", () => changeQuery({ offset: nextOffset }), {
-          disabled: nextOffset <= offset || nextOffset >= tail.entry.endOffset,
-        }),
-      ),
-      recordTable(records, "No records were kept from here on."),
+    h(
+      "div.row",
+      h("h2", "Lost records"),
+      button("First", () => changeQuery({ offset: "" }), { disabled: offset === 0 }),
+      button("Next", () => changeQuery({ offset: nextOffset }), {
+        disabled: nextOffset <= offset || nextOffset >= tail.entry.endOffset,
+      }),
     ),
   ];
 }

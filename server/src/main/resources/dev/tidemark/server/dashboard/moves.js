@@ -10,7 +10,7 @@ export const movesPage = (signal) => [heading("Moves"), liveData(signal, "moves"
 /** @param {PageData["moves"]} data */
 function list({ moves, bytesLeft }) {
   const rows = moves.rows.map((move) => [
-    link(`${move.topic}-${move.partition}`, ["topics", move.topic]),
+    link(`${move.topic}-${move.partition}`, ["topics", move.topic, "details"]),
     move.adding.join(", ") || "–",
     move.removing.join(", ") || "–",
     move.bytesLeft === null ? "unknown" : bytes(move.bytesLeft),

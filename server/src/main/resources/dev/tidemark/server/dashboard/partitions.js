@@ -35,7 +35,7 @@ function article(partition, state) {
     "div.row",
     h(
       "div.actions",
-      h("h3", link(name, ["topics", topic])),
+      h("h3", link(name, ["topics", topic, "details"])),
       h("small", `epoch ${facts.leaderEpoch} · ISR ${facts.isr.join(", ") || "empty"}`),
       facts.leader < 0 && badge("No leader", "bad"),
       facts.leader >= 0 && !partition.served && badge("Leader not serving", "bad"),
@@ -45,7 +45,7 @@ function article(partition, state) {
     ...(controllable ? ["1", "all"] : []).map((acks) =>
       button(`Produce acks=${acks}`, () => produceOne(partition, acks), { about: `to ${name}`, disabled: !leader }),
     ),
-    set(link("Records", ["topics", topic, "records"], { partition: facts.partition }), {
+    set(link("Records", ["topics", topic], { partition: facts.partition }), {
       "aria-label": `Records of ${name}`,
     }),
   );

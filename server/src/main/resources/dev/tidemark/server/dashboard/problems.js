@@ -11,11 +11,16 @@ const ON_OVERVIEW = 3;
 /** @type {Diagnosis | null} */
 let diagnosis = null;
 let failure = "";
+let isWatching = false;
 
 /** Null while there is no current diagnosis. */
 export const currentDiagnosis = () => (failure ? null : diagnosis);
 
+/** Shows the findings as the open page wants them, and keeps them current. */
 export function watchProblems() {
+  showProblems();
+  if (isWatching) return;
+  isWatching = true;
   poll(new AbortController().signal, async () => {
     try {
       diagnosis = await request("api/findings");
@@ -28,7 +33,7 @@ export function watchProblems() {
   });
 }
 
-export function showProblems() {
+function showProblems() {
   const [page] = currentRoute().path;
   const { findings = [], unknown = [] } = diagnosis ?? {};
   const detail = page === "problems" ? Infinity : page === "" ? ON_OVERVIEW : 0;

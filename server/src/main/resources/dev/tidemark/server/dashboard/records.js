@@ -1,149 +1,216 @@
-// The record browser. Its position, search and live tail are all in the address.
+// The record browser: it moves a cursor as the user asks, and shows how far that has come.
 
-import { button, h, localIso, number, parseTime, plural, set } from "./dom.js";
-import { PAGE_SIZE, scan } from "./record-scan.js";
-import { recordTable } from "./record-table.js";
-import { changeQuery, currentRoute, link } from "./router.js";
-import { searchTopic } from "./topic-search.js";
-import { card, heading, input, live } from "./widgets.js";
+import { button, h, messageOf, number, plural, render, set } from "./dom.js";
+import { paced, poll } from "./poll.js";
+import { produceForm } from "./produce.js";
+import { Cursor } from "./record-cursor.js";
+import { RecordList } from "./record-list.js";
+import { cursorQuery, SeekForm } from "./record-seek.js";
+import { changeQuery, currentRoute } from "./router.js";
+import { topicHeading } from "./topics.js";
+import { some } from "./widgets.js";
 
+const PAGE_RECORDS = 25;
+/** A search goes on by itself for so many steps of about a second. */
+const MAX_STEPS = 30;
 const TAIL_POLL_MS = 1000;
 const TAIL_RECORDS = 100;
-const UNPOSITIONED = { offset: "", timestamp: "", tail: "" };
+
+const isTailing = () => Boolean(currentRoute().query.tail);
 
 /** @type {View} */
 export function recordsPage(signal, topic) {
-  const form = new SeekForm();
-  /** @type {{address: string, page: RecordPage, skipped: number} | null} */
-  let tailed = null;
-  const results = live(signal, async () => {
-    const address = location.hash;
-    const { partition = "0", offset, timestamp, search = "", tail } = currentRoute().query;
-    /** @param {Query} start */
-    const read = (start) => scan({ topic, partition }, start, search, () => location.hash === address);
-    form.showAddress();
-    if (partition === "all")
-      return {
-        content: await searchTopic(topic, currentRoute().query, () => !signal.aborted && location.hash === address),
-        intervalMs: Infinity,
-      };
-    if (!tail) {
-      tailed = null;
-      const page = await read(offset ? { offset } : timestamp ? { timestamp } : search ? { offset: 0 } : {});
-      form.partition.max = String(page.partitions - 1);
-      return { content: [pageCard(page, search)], intervalMs: Infinity };
+  const browser = new RecordBrowser(topic);
+  const { opener, panel } = produceForm(topic, () => browser.showProduced());
+  poll(signal, () => browser.advance());
+  return [...topicHeading(topic, "Records", opener), panel, browser.element];
+}
+
+class RecordBrowser {
+  form = new SeekForm(() => this.restart());
+  top = h("div.stack");
+  bottom = h("div.more");
+  /** The records that the user is waiting for. @type {{direction: Direction, records: number, steps: number} | null} */
+  wanted = null;
+  /** The query that the cursor was made for. */
+  key = "";
+  failure = "";
+  skippedOffsets = 0;
+
+  /** @param {string} topic */
+  constructor(topic) {
+    this.topic = topic;
+    this.cursor = new Cursor(topic, {});
+    this.list = new RecordList(topic);
+    this.element = h("section.card.browser", this.form.element, this.top, this.list.element, this.bottom);
+    this.element.ariaBusy = "true";
+  }
+
+  restart() {
+    this.key = "";
+  }
+
+  /** @param {Direction} direction */
+  want(direction) {
+    this.wanted = { direction, records: PAGE_RECORDS, steps: MAX_STEPS };
+    dispatchEvent(new Event("refresh"));
+  }
+
+  showProduced() {
+    if (this.cursor.onward === "older" && !this.cursor.query.search && !isTailing()) this.restart();
+    dispatchEvent(new Event("refresh"));
+  }
+
+  /** Takes the next step, if there is one, and returns the time until the one after it. */
+  async advance() {
+    const query = cursorQuery();
+    if (this.key !== JSON.stringify(query)) {
+      this.key = JSON.stringify(query);
+      this.cursor = new Cursor(this.topic, query);
+      this.wanted = { direction: this.cursor.onward, records: PAGE_RECORDS, steps: isTailing() ? 1 : MAX_STEPS };
+      this.skippedOffsets = 0;
+      this.form.showAddress();
     }
-    const last = tailed?.address === address ? tailed : null;
-    const newer = await read(last ? { offset: last.page.nextOffset } : {});
-    // A tail that cannot keep up skips to the end, instead of falling ever further behind.
-    const nextOffset = Math.max(newer.nextOffset, newer.highWatermark - PAGE_SIZE);
-    const kept = last?.page.records.filter((record) => record.offset < newer.offset) ?? [];
-    const page = { ...newer, nextOffset, records: [...kept, ...newer.records].slice(-TAIL_RECORDS) };
-    tailed = { address, page, skipped: (last?.skipped ?? 0) + nextOffset - newer.nextOffset };
-    return { content: [tailCard(page, tailed.skipped)], intervalMs: TAIL_POLL_MS };
-  });
-  return [heading(`Records of ${topic}`, link("Partitions and configs", ["topics", topic])), form.element, results];
-}
+    try {
+      if (this.wanted) await this.load(this.wanted);
+      else if (isTailing()) await this.follow();
+    } catch (error) {
+      this.failure = messageOf(error);
+      this.wanted = null;
+    }
+    this.draw();
+    if (this.wanted) return 0;
+    return isTailing() ? paced(TAIL_POLL_MS, this.cursor.ranges.size) : Infinity;
+  }
 
-class SeekForm {
-  partition = input({ type: "number", min: 0, placeholder: "All" });
-  offset = input({ type: "number", min: 0 });
-  // A native date field would show 12-hour times in some locales, and accept no time pasted from a log.
-  time = input({ placeholder: "YYYY-MM-DD hh:mm:ss" });
-  search = input({ type: "search", placeholder: "Text in a key, value or header" });
-  shownAddress = "";
+  /** @param {NonNullable<RecordBrowser["wanted"]>} wanted */
+  async load(wanted) {
+    this.failure = "";
+    this.draw();
+    wanted.records -= await this.cursor.step(wanted.direction, wanted.records);
+    wanted.steps--;
+    const isOver = wanted.records <= 0 || wanted.steps === 0 || !this.cursor.offsetsLeft(wanted.direction);
+    if (isOver && this.wanted === wanted) this.wanted = null;
+  }
 
-  constructor() {
-    const { partition, offset, time, search } = this;
-    const fields = Object.entries({
-      Partition: partition,
-      "From offset": offset,
-      "From time": time,
-      Search: search,
-    });
-    this.element = h(
-      "form.card.seek",
-      ...fields.map(([label, field]) => h("label", h("small", label), field)),
-      h("button.primary", "Read"),
+  async follow() {
+    const { cursor } = this;
+    const added = await cursor.step("newer", TAIL_RECORDS);
+    this.failure = "";
+    // A tail that cannot keep up skips to the end, instead of falling ever further behind. A search misses nothing.
+    if (added === TAIL_RECORDS && cursor.offsetsLeft("newer") > TAIL_RECORDS && !cursor.query.search) {
+      const newest = new Cursor(this.topic, cursor.query);
+      await newest.step("older", TAIL_RECORDS);
+      for (const [partition, { start }] of newest.ranges) {
+        this.skippedOffsets += Math.max(0, start - (cursor.ranges.get(partition)?.end ?? start));
+      }
+      this.cursor = newest;
+    }
+  }
+
+  draw() {
+    const { cursor, wanted, failure } = this;
+    const { search = "" } = cursor.query;
+    const records = cursor.records();
+    const hasLoaded = cursor.topicId !== "";
+    const isLive = isTailing();
+    const tail = button(isLive ? "Stop live tail" : "Live tail", () =>
+      changeQuery(isLive ? { tail: "" } : { tail: 1, offset: "", timestamp: "" }),
     );
-    offset.oninput = () => {
-      time.value = "";
-      time.setCustomValidity("");
+    const stop = () => {
+      this.wanted = null;
+      this.draw();
     };
-    time.oninput = () => {
-      offset.value = "";
-      time.setCustomValidity(
-        !time.value || parseTime(time.value) >= 0 ? "" : "Use local time, as in 2030-12-31 23:59, or add Z for UTC.",
+    render(
+      this.top,
+      failure && this.notice("failure", failure),
+      ...this.failureNotices(),
+      hasLoaded &&
+        set(
+          h(
+            "div.row",
+            h(isLive ? "small.live" : "small", ...this.summary(records.length)),
+            search && wanted && set(button("Stop", stop), { "data-key": "stop" }),
+            !isLive && this.moreButton(cursor.back),
+            set(tail, { "data-key": "tail" }),
+          ),
+          { "data-key": "status" },
+        ),
+    );
+    this.list.show(records, hasLoaded && !wanted ? this.emptyText() : failure ? "" : "Reading…", search);
+    render(this.bottom, hasLoaded && !isLive && this.moreButton(cursor.onward));
+    if (hasLoaded) this.form.partition.max = String(cursor.partitionCount - 1);
+    this.element.ariaBusy = wanted ? "true" : null;
+  }
+
+  /** @param {Direction} direction */
+  moreButton(direction) {
+    const { cursor, wanted } = this;
+    const isSearch = Boolean(cursor.query.search);
+    const isOnward = direction === cursor.onward;
+    // Newer records can arrive at any time.
+    const mayHaveMore =
+      cursor.offsetsLeft(direction) > 0 ||
+      cursor.failures.length > 0 ||
+      (direction === "newer" && !(isSearch && isOnward));
+    const text = isSearch ? `Search ${isOnward ? "further" : direction}` : `Load ${direction}`;
+    const element = button(text, () => this.want(direction), { disabled: wanted !== null || !mayHaveMore });
+    return set(element, { "data-key": direction });
+  }
+
+  /** @param {number} shown @returns {Child[]} */
+  summary(shown) {
+    const { cursor } = this;
+    const order = isTailing() ? "Live, newest first" : cursor.onward === "older" ? "Newest first" : "Oldest first";
+    const behind = isTailing() ? cursor.offsetsLeft("newer") : 0;
+    const notes = [
+      this.skippedOffsets > 0 && ` · skipped ${plural(this.skippedOffsets, "offset")} to keep up`,
+      behind > 0 && ` · ${plural(behind, "offset")} behind`,
+    ];
+    const { searched, offsets, done, partitions } = cursor.progress();
+    if (!cursor.query.search) {
+      const stored = cursor.sum((range) => range.highWatermark - range.logStartOffset);
+      const where = cursor.query.partition
+        ? `partition ${cursor.query.partition}`
+        : plural(cursor.ranges.size, "partition");
+      const cut = cursor.isCut && " · some partitions have not been read yet";
+      return [`${order} · ${number(shown)} shown · ${plural(stored, "offset")} in ${where}`, cut, ...notes];
+    }
+    return [
+      h("strong", `${plural(cursor.found, "record")} found.`),
+      ` ${number(done)} of ${plural(partitions, "partition")} done.`,
+      ` Searched ${number(searched)} of ${plural(offsets, "offset")}.`,
+      cursor.unreadable > 0 && " Some records are unreadable, and are listed instead.",
+      ` ${order}`,
+      shown < cursor.found && ` · ${number(shown)} shown`,
+      ...notes,
+    ];
+  }
+
+  emptyText() {
+    const { cursor } = this;
+    if (isTailing()) return "Waiting for records…";
+    if (cursor.failures.length) return "Nothing to show from the partitions that could be read.";
+    if (cursor.offsetsLeft(cursor.onward)) return cursor.query.search ? "No match so far." : "No record so far.";
+    if (cursor.query.search) return "No record matches.";
+    if (cursor.offsetsLeft("older")) return "No records from here on.";
+    return `This ${cursor.query.partition ? "partition" : "topic"} has no records.`;
+  }
+
+  failureNotices() {
+    const { failures } = this.cursor;
+    return [...new Set(failures.map(({ message }) => message))].map((message) => {
+      const numbers = failures.filter((one) => one.message === message).map(({ partition }) => String(partition));
+      return this.notice(
+        message,
+        `Partition${numbers.length > 1 ? "s" : ""} ${some(numbers)} could not be read. ${message}`,
       );
-    };
-    this.element.onsubmit = (event) => {
-      event.preventDefault();
-      const timestamp = time.value && parseTime(time.value);
-      changeQuery({
-        partition: partition.value || "all",
-        at: "",
-        offset: offset.value,
-        timestamp,
-        search: search.value,
-        tail: "",
-      });
-    };
+    });
   }
 
-  /** Leaves what the user is typing alone, unless the address has changed. */
-  showAddress() {
-    if (this.shownAddress === location.hash) return;
-    this.shownAddress = location.hash;
-    const { partition = "0", offset = "", timestamp, search = "" } = currentRoute().query;
-    this.partition.value = partition === "all" ? "" : partition;
-    this.offset.value = offset;
-    this.time.value = timestamp ? localIso(Number(timestamp)).replace("T", " ") : "";
-    this.time.setCustomValidity("");
-    this.search.value = search;
+  /** @param {string} key @param {string} text */
+  notice(key, text) {
+    const retry = button("Retry", () => this.want(this.cursor.onward));
+    return set(h("div.notice.bad.row", h("p", text), retry), { role: "alert", "data-key": key });
   }
-}
-
-/** @param {string} text @param {Query} position */
-const move = (text, position, disabled = false) =>
-  button(text, () => changeQuery({ ...UNPOSITIONED, ...position }), { disabled });
-
-/** Both states share an element, so it keeps the focus. @param {string} text @param {Query} position */
-const tailSwitch = (text, position) => set(move(text, position), { "data-key": "tail" });
-
-/** @param {RecordPage} page @param {string} search */
-function pageCard({ records, offset, nextOffset, logStartOffset, highWatermark }, search) {
-  const searched = search && `Searched ${plural(nextOffset - offset, "offset")} from ${number(offset)}. `;
-  return card(
-    "",
-    h(
-      "div.row",
-      h("small", `${searched}Log start ${number(logStartOffset)} · HW ${number(highWatermark)}`),
-      h(
-        "div.actions",
-        move("Oldest", { offset: logStartOffset }, offset <= logStartOffset),
-        !search && move("Older", { offset: Math.max(logStartOffset, offset - PAGE_SIZE) }, offset <= logStartOffset),
-        move(search ? "Search further" : "Newer", { offset: nextOffset }, nextOffset >= highWatermark),
-        !search && move("Newest", {}),
-        tailSwitch("Live tail", { tail: 1 }),
-      ),
-    ),
-    recordTable(records, search ? "No record in this range matches." : "No records from here on."),
-  );
-}
-
-/** @param {RecordPage} page @param {number} skipped */
-function tailCard({ records, highWatermark }, skipped) {
-  return card(
-    "",
-    h(
-      "div.row",
-      h(
-        "small",
-        `Live, newest first · HW ${number(highWatermark)}`,
-        skipped > 0 && ` · skipped ${plural(skipped, "offset")} to keep up`,
-      ),
-      h("div.actions", tailSwitch("Stop live tail", { offset: records.slice(-PAGE_SIZE)[0]?.offset ?? "" })),
-    ),
-    recordTable(records.toReversed(), "Waiting for records…"),
-  );
 }

@@ -2,10 +2,11 @@
 
 import { fetchState } from "./api.js";
 import { configForm, createTopicForm } from "./changes.js";
-import { badge, bytes, h, number } from "./dom.js";
+import { badge, bytes, h, number, set } from "./dom.js";
 import { partitionBars } from "./partitions.js";
 import { paced } from "./poll.js";
 import { currentRoute, link } from "./router.js";
+import { session } from "./session.js";
 import { card, filterBox, heading, known, live, liveData, pager, table, tile } from "./widgets.js";
 
 const BARS_POLL_MS = 1000;
@@ -19,9 +20,19 @@ export const topicsPage = (signal) => [
     card(
       "",
       table(
-        ["Topic", "State", "Commit", "#Partitions", "#Replicas", "#Min ISR", "#Size of all replicas"],
+        [
+          "Topic",
+          "State",
+          "Commit",
+          "#Partitions",
+          "#Replicas",
+          "#Min ISR",
+          ...(session.cluster ? ["#Size of all replicas"] : []),
+        ],
         page.rows.map((topic) => row(topic, stale)),
-        "No topics to show.",
+        session.cluster || currentRoute().query.filter
+          ? "No topics to show."
+          : "No topics to show. You see those that you have an ACL for.",
       ),
       pager(page, "topics"),
     ),
@@ -38,7 +49,7 @@ function row(topic, stale) {
     number(counts.partitions),
     number(counts.replicationFactor),
     known(rules?.minIsr ?? null),
-    bytes(sizeBytes),
+    ...(session.cluster ? [bytes(sizeBytes ?? 0)] : []),
   ];
 }
 
@@ -56,19 +67,52 @@ function commitRule({ rules, counts: { replicationFactor } }) {
   return copies === Math.floor(replicationFactor / 2) + 1 ? "majority" : `any:${copies - 1}`;
 }
 
+/** The title and the tabs of a topic's pages. @param {string} name @param {string} open @param {...Child} tools */
+export function topicHeading(name, open, ...tools) {
+  const tabs = [link("Records", ["topics", name]), link("Partitions and configs", ["topics", name, "details"])];
+  for (const tab of tabs) tab.ariaCurrent = tab.textContent === open ? "page" : null;
+  return [heading(name, ...tools), set(h("nav.subtabs", ...tabs), { "aria-label": "Pages of this topic" })];
+}
+
 /** @type {View} */
-export const topicPage = (signal, name) => [
-  heading(name, link("Browse records", ["topics", name, "records"])),
-  configForm(name),
-  liveData(signal, "topic", detail, { query: () => ({ name }), intervalMs: () => DETAIL_POLL_MS }),
-  live(signal, async () => {
-    const state = await fetchState({ topic: name, page: currentRoute().query.page ?? 0 });
-    return {
-      content: [state.cluster.partitions.length > 0 && card("Partitions", ...partitionBars(state))],
-      intervalMs: paced(BARS_POLL_MS, state.cluster.totals.partitions),
-    };
-  }),
-];
+export function topicPage(signal, name) {
+  const form = configForm(name);
+  form.hidden = true;
+  /** @param {PageData["topic"]} data */
+  const draw = (data) => {
+    form.hidden = !data.mayConfigure;
+    return detail(data);
+  };
+  const query = () => ({ name, page: currentRoute().query.page ?? 0 });
+  return [
+    ...topicHeading(name, "Partitions and configs"),
+    form,
+    liveData(signal, "topic", draw, { query: () => ({ name }), intervalMs: () => DETAIL_POLL_MS }),
+    session.cluster
+      ? live(signal, async () => {
+          const state = await fetchState({ topic: name, page: query().page });
+          return {
+            content: [state.cluster.partitions.length > 0 && card("Partitions", ...partitionBars(state))],
+            intervalMs: paced(BARS_POLL_MS, state.cluster.totals.partitions),
+          };
+        })
+      : liveData(signal, "topic-partitions", (page) => [partitionTable(name, page)], { query }),
+  ];
+}
+
+/** @param {string} topic @param {PageData["topic-partitions"]} page */
+function partitionTable(topic, page) {
+  const rows = page.rows.map(({ facts: { partition, leader, replicas, isr }, logStartOffset, highWatermark }) => [
+    link(`${topic}-${partition}`, ["topics", topic], { partition }),
+    leader < 0 ? badge("No leader", "bad") : `Broker ${leader}`,
+    replicas.join(", "),
+    isr.join(", ") || "empty",
+    known(logStartOffset),
+    known(highWatermark),
+  ]);
+  const titles = ["Partition", "Leader", "Replicas", "ISR", "#Log start", "#High watermark"];
+  return card("Partitions", table(titles, rows), pager(page, "partitions"));
+}
 
 /** @param {PageData["topic"]} detail */
 function detail({ topic, contract, configs, retention }) {
@@ -78,7 +122,7 @@ function detail({ topic, contract, configs, retention }) {
     tile("Replicas", number(topic.counts.replicationFactor)),
     tile("Min ISR", known(topic.rules?.minIsr ?? null)),
     tile("Commit", commitRule(topic)),
-    tile("Size of all replicas", bytes(topic.sizeBytes)),
+    topic.sizeBytes !== null && tile("Size of all replicas", bytes(topic.sizeBytes)),
   );
   if (!contract || !configs)
     return [tiles, h("p.notice.muted", "The contract and configs need DescribeConfigs permission on this topic.")];

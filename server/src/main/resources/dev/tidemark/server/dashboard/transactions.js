@@ -2,6 +2,7 @@
 
 import { badge, duration, h } from "./dom.js";
 import { link } from "./router.js";
+import { session } from "./session.js";
 import { card, filterBox, heading, liveData, pager, some, table } from "./widgets.js";
 
 const TITLES = [
@@ -20,7 +21,13 @@ export const transactionsPage = (signal) => [
   heading("Transactions", filterBox("transactions")),
   liveData(signal, "transactions", (page) => [
     card("", table(TITLES, page.rows.map(row), "No transactional ids to show."), pager(page, "transactions")),
-    h("small", "Hanging transactions do not appear here. They are listed under ", link("problems", ["problems"]), "."),
+    session.cluster &&
+      h(
+        "small",
+        "Hanging transactions do not appear here. They are listed under ",
+        link("problems", ["problems"]),
+        ".",
+      ),
   ]),
 ];
 

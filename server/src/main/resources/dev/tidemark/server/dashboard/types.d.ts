@@ -86,7 +86,7 @@ interface Group {
 
 interface Topic {
   counts: { name: string; internal: boolean; replicationFactor: number } & Omit<Tally, "topics">;
-  sizeBytes: number;
+  sizeBytes: number | null;
   rules: { minIsr: number; slack: number } | null;
 }
 
@@ -152,6 +152,15 @@ interface Change {
   effects: string[];
   warnings: string[];
   confirm: string;
+  outcome: Record<string, number>;
+}
+
+type ChangeRequest = { query: Query; body?: string };
+
+interface Session {
+  user: string | null;
+  cluster: boolean;
+  changes: boolean;
 }
 
 interface Move {
@@ -172,7 +181,15 @@ interface Envelope {
 interface PageData {
   topics: Page<Topic>;
   moves: { moves: Page<Move>; bytesLeft: number };
-  topic: { topic: Topic; contract: Contract | null; retention: string | null; configs: Record<string, string> | null };
+  topic: {
+    topic: Topic;
+    contract: Contract | null;
+    retention: string | null;
+    configs: Record<string, string> | null;
+    mayWrite: boolean;
+    mayConfigure: boolean;
+  };
+  "topic-partitions": Page<{ facts: Partition["facts"]; logStartOffset: number | null; highWatermark: number | null }>;
   "group-list": Page<Group>;
   group: {
     state: string;
@@ -201,7 +218,28 @@ interface PageData {
 
 type Content = Partial<Record<"key" | "keyBase64" | "value" | "valueBase64", string | null>>;
 
-type LogRecord = Content & { offset: number; leaderEpoch: number; timestamp: number; headers: Content[] };
+type Field = "key" | "value";
+
+interface LogRecord extends Content, Record<"offset" | "leaderEpoch" | "timestamp", number> {
+  headers: Content[];
+  partition?: number;
+  transaction?: "ABORTED" | "PENDING";
+  shortened?: boolean;
+  problem?: string;
+}
+
+type Direction = "older" | "newer";
+type StepRange = Record<"partition" | "logStartOffset" | "highWatermark" | "from" | "to", number>;
+type StepFailure = { partition: number; message: string };
+
+interface Step {
+  topicId: string;
+  partitionCount: number;
+  records: LogRecord[];
+  ranges: StepRange[];
+  failures: StepFailure[];
+  isCut: boolean;
+}
 
 interface RecordPage {
   records: LogRecord[];

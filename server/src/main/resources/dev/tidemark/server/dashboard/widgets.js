@@ -57,6 +57,15 @@ export function pager({ page, pages }, of, parameter = "page") {
 /** @param {Query} attributes */
 export const input = (attributes) => /** @type {HTMLInputElement} */ (set(h("input"), attributes));
 
+/** @param {Record<string, string>} options the text of each value */
+export const select = (options) =>
+  /** @type {HTMLSelectElement} */ (
+    h("select", ...Object.entries(options).map(([value, text]) => set(h("option", text), { value })))
+  );
+
+/** A label around a select would also lend it the text of its options. @param {string} label @param {HTMLElement} field */
+export const labeled = (label, field) => h("label", h("small", label), set(field, { "aria-label": label }));
+
 /** @param {string} of what is listed */
 export function filterBox(of) {
   const box = input({ type: "search", maxlength: 260, placeholder: "Filter by name", "aria-label": `Filter ${of}` });
