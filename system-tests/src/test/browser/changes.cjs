@@ -10,6 +10,7 @@ withPage(
     const user = userOf(page);
     /** @param {string} title @param {Record<string, string>} values @param {string} effect */
     const change = async (title, values, effect) => {
+      await user.shows("summary", title);
       await page.getByText(title).press("Enter");
       for (const [label, value] of Object.entries(values)) await page.getByLabel(label, { exact: true }).fill(value);
       await user.press("Preview");

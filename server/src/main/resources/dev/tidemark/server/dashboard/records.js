@@ -125,11 +125,11 @@ class RecordBrowser {
       this.top,
       failure && this.notice("failure", failure),
       ...this.failureNotices(),
-      hasLoaded &&
+      (hasLoaded || !failure) &&
         set(
           h(
             "div.row",
-            h(isLive ? "small.live" : "small", ...this.summary(records.length)),
+            h(isLive ? "small.live" : "small", ...(hasLoaded ? this.summary(records.length) : [])),
             search && wanted && set(button("Stop", stop), { "data-key": "stop" }),
             !isLive && this.moreButton(cursor.back),
             set(tail, { "data-key": "tail" }),
