@@ -40,6 +40,9 @@ import org.jspecify.annotations.Nullable;
  * of the number of ACLs. Owned by one thread; a node without an authorizer has no instance.
  */
 public final class Authorization {
+  /** May do everything. It is recognized by identity, so no login or envelope can claim it. */
+  public static final KafkaPrincipal THIS_NODE = new KafkaPrincipal("Node", "self");
+
   /** With the limit on name length, this bounds the cache to about 20 MB. */
   private static final int MAX_CACHED = 50_000;
 
@@ -112,7 +115,11 @@ public final class Authorization {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private boolean decide(Check check, String request) {
+    if (check.principal() == THIS_NODE) {
+      return true;
+    }
     refresh();
     Boolean cached = decisions.get(check);
     if (cached != null) {

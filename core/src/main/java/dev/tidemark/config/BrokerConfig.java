@@ -123,9 +123,20 @@ public final class BrokerConfig implements ConfigValues {
     return Optional.ofNullable(find(SupportedConfigs.TIDEMARK_HTTP_LISTENER));
   }
 
-  /** Whether there is an HTTP listener that uses TLS. */
+  /** The address of the schema registry; empty if it is off, as on any node that is no broker. */
+  public Optional<HostPort> schemasListener() {
+    return Optional.ofNullable(find(SupportedConfigs.TIDEMARK_SCHEMAS_LISTENER))
+        .filter(address -> cluster().isBroker());
+  }
+
+  /** Whether the node has either of the two listeners, which share their security. */
+  public boolean servesHttp() {
+    return httpListener().isPresent() || schemasListener().isPresent();
+  }
+
+  /** Whether the node serves HTTP, with TLS. */
   public boolean usesHttps() {
-    return httpListener().isPresent() && get(SupportedConfigs.TIDEMARK_HTTP_SSL_ENABLE);
+    return servesHttp() && get(SupportedConfigs.TIDEMARK_HTTP_SSL_ENABLE);
   }
 
   public int socketRequestMaxBytes() {

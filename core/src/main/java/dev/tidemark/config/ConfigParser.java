@@ -104,7 +104,7 @@ public final class ConfigParser {
     // The HTTP listener can use the general SASL keys on a node without a SASL listener.
     boolean mayApply =
         reason == null
-            || (key.startsWith("sasl.") && value(SupportedConfigs.TIDEMARK_HTTP_LISTENER) != null);
+            || (key.startsWith("sasl.") && ProtectionCheck.namesHttpListener(this::value));
     if (mayApply && !Placeholders.isPemKey(key)) {
       Placeholders.requireNone(key, text);
     }

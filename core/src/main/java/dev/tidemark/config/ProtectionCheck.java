@@ -56,10 +56,7 @@ final class ProtectionCheck {
     own.putAll(listeners.protocols());
     known.putAll(own);
     boolean https = Boolean.TRUE.equals(values.value(SupportedConfigs.TIDEMARK_HTTP_SSL_ENABLE));
-    this.http =
-        values.value(SupportedConfigs.TIDEMARK_HTTP_LISTENER) == null
-            ? null
-            : https ? "SASL_SSL" : "SASL_PLAINTEXT";
+    this.http = !namesHttpListener(values) ? null : https ? "SASL_SSL" : "SASL_PLAINTEXT";
   }
 
   /**
@@ -231,5 +228,11 @@ final class ProtectionCheck {
     return new InvalidConfigException(
         "%s is a security config that would not be applied: %s. %s, or remove the key."
             .formatted(key, reason, remedy));
+  }
+
+  /** Whether the HTTP listener or the schema registry's is set. */
+  static boolean namesHttpListener(ListenerConfig.Values values) {
+    return values.value(SupportedConfigs.TIDEMARK_HTTP_LISTENER) != null
+        || values.value(SupportedConfigs.TIDEMARK_SCHEMAS_LISTENER) != null;
   }
 }

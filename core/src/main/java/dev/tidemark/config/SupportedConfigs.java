@@ -87,6 +87,8 @@ public final class SupportedConfigs {
 
   public static final ConfigDefinition<HostPort> TIDEMARK_HTTP_LISTENER =
       add(ConfigDefinition.ofHostPort("tidemark.http.listener"));
+  public static final ConfigDefinition<HostPort> TIDEMARK_SCHEMAS_LISTENER =
+      add(ConfigDefinition.ofHostPort("tidemark.schemas.listener"));
   public static final ConfigDefinition<Boolean> TIDEMARK_HTTP_PUBLIC_METRICS =
       add(ConfigDefinition.ofBoolean("tidemark.http.public.metrics", false));
   public static final ConfigDefinition<Boolean> TIDEMARK_HTTP_SSL_ENABLE =

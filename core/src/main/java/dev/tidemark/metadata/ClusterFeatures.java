@@ -180,6 +180,9 @@ public final class ClusterFeatures {
     if (key.equals(RestoreField.CONFIG)) {
       return FIRST_LEVEL_WITH_RESTORES;
     }
+    if (key.equals(SchemasTopic.MANAGED)) {
+      return UPGRADED_FORMAT_LEVEL;
+    }
     return TopicLink.isLinkKey(key) ? LINKS_LEVEL : READ_CONTRACTS_LEVEL;
   }
 

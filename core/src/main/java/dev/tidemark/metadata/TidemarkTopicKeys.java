@@ -39,6 +39,8 @@ public final class TidemarkTopicKeys {
               ConfigDef.Importance.MEDIUM,
               "How many followers a commit does not wait for. 0 waits for all in-sync replicas. Above 0, min.insync.replicas must be at least 2 and at most the replication factor minus this value.")
           .defineInternal(
+              SchemasTopic.MANAGED, ConfigDef.Type.BOOLEAN, false, ConfigDef.Importance.LOW)
+          .defineInternal(
               CommitConfig.DRAINING, ConfigDef.Type.BOOLEAN, false, ConfigDef.Importance.LOW)
           .defineInternal(RestoreField.CONFIG, ConfigDef.Type.STRING, "", ConfigDef.Importance.LOW)
           .defineInternal(TopicLink.NAME, ConfigDef.Type.STRING, "", ConfigDef.Importance.LOW)

@@ -128,6 +128,12 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     }
   }
 
+  /** Names the sender of a connection from this process. */
+  public ClientConnection as(KafkaPrincipal principal) {
+    client = client.withPrincipal(principal);
+    return this;
+  }
+
   void onAuthenticated(KafkaPrincipal principal) {
     client = client.withPrincipal(principal);
     connection.limitFrameBytes(Integer.MAX_VALUE);

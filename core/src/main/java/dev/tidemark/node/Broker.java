@@ -11,6 +11,7 @@ import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
+import dev.tidemark.freshness.LeadershipProof;
 import dev.tidemark.logdir.LogDirIdentity;
 import dev.tidemark.logdir.LogDirectories;
 import dev.tidemark.logdir.LogDirectory;
@@ -180,6 +181,24 @@ public final class Broker {
   /** Accepts a connection from this process, which needs no SASL exchange; on data shard 0. */
   public Connection.Listener acceptInProcess(Connection connection) {
     return dataShards.all().get(0).accept(connection, null);
+  }
+
+  /** Like {@link #acceptInProcess}, for the node's own requests, which need no ACL. */
+  public Connection.Listener acceptOwn(Connection connection) {
+    return dataShards.all().get(0).acceptOwn(connection);
+  }
+
+  /**
+   * Calls back with true once shard 0 has applied all metadata that was committed before this call,
+   * or with false if the controller did not confirm that. Call on data shard 0.
+   */
+  public void confirmMetadata(Consumer<Boolean> done) {
+    LeadershipProof proof = requireNonNull(membership).lifecycle().leadershipProof();
+    if (proof.needsRound(true)) {
+      proof.startRound(done, done);
+    } else {
+      done.accept(true);
+    }
   }
 
   private @Nullable SaslListener sasl(Connection connection, int shard) {

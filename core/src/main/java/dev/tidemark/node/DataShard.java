@@ -125,6 +125,7 @@ final class DataShard {
     this.view = view;
     this.partitions =
         new Partitions(view, shards.placement().share(shards.here()), config.heap().maxOpenLogs());
+    partitions.setHasRegistry(config.schemasListener().isPresent());
     this.quotas = node.quotas.forShard(() -> view.image().clientQuotas());
     this.requestMetrics = new RequestMetrics(shard.clock());
     this.clientErrors = new ClientErrorLogLimiter(shard.clock(), shard.timers());
@@ -304,6 +305,13 @@ final class DataShard {
     return connections.add(
         new ClientConnection(
             connection, shard, registry, requestMetrics, clientErrors, sasl, quotas));
+  }
+
+  Connection.Listener acceptOwn(Connection connection) {
+    shard.requireCurrent();
+    return connections.add(
+        new ClientConnection(connection, shard, registry, requestMetrics, clientErrors, null, null)
+            .as(Authorization.THIS_NODE));
   }
 
   /**

@@ -6,6 +6,7 @@ import dev.tidemark.log.ProducerLimit;
 import dev.tidemark.log.common.LogId;
 import dev.tidemark.logdir.AssignedLog;
 import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.metadata.SchemasTopic;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.LeaderProofs;
 import dev.tidemark.replica.PartitionLeader;
@@ -53,6 +54,7 @@ public final class Partitions implements LedPartitions {
   private boolean allChanged = true;
   private final MetadataView view;
   private LeaderProofs proofs = LeaderProofs.NOT_NEEDED;
+  private boolean hasRegistry;
 
   /**
    * Creates a shard without replicas.
@@ -461,5 +463,15 @@ public final class Partitions implements LedPartitions {
             action.accept(leader);
           }
         });
+  }
+
+  /** Whether this broker runs the schema registry. */
+  public void setHasRegistry(boolean isOn) {
+    hasRegistry = isOn;
+  }
+
+  /** Whether only conditional appends may change the topic. */
+  public boolean isReservedForRegistry(String topic) {
+    return hasRegistry && SchemasTopic.isManaged(view.image(), topic);
   }
 }

@@ -12,6 +12,7 @@ import dev.tidemark.acl.Permissions;
 import dev.tidemark.api.CheckedTopic;
 import dev.tidemark.network.Request;
 import dev.tidemark.protocol.batch.BatchHeader;
+import dev.tidemark.protocol.field.ExpectedEnd;
 import dev.tidemark.protocol.field.ReadPointField;
 import dev.tidemark.protocol.field.RestoreField;
 import dev.tidemark.protocol.request.ReceivedRequest;
@@ -60,6 +61,9 @@ final class RecordRules {
     ProduceRequestData data = request.data(ProduceRequestData.class);
     // Like a mirror's batches, restored ones are not validated record by record.
     if (RestoreField.idIn(data) != null && !caller.allowsOnCluster(AclOperation.ALTER)) {
+      return Filter.require(request, Errors.CLUSTER_AUTHORIZATION_FAILED);
+    }
+    if (ExpectedEnd.of(data) != null && !caller.allowsOnCluster(CLUSTER_ACTION)) {
       return Filter.require(request, Errors.CLUSTER_AUTHORIZATION_FAILED);
     }
     String id = data.transactionalId();

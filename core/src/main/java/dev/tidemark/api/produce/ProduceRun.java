@@ -9,6 +9,7 @@ import dev.tidemark.partition.request.ProduceBatch;
 import dev.tidemark.partition.request.ProduceOptions;
 import dev.tidemark.partition.request.TransactionalWrite;
 import dev.tidemark.protocol.batch.DecompressionBudget;
+import dev.tidemark.protocol.field.ExpectedEnd;
 import dev.tidemark.protocol.field.RestoreField;
 import dev.tidemark.protocol.request.ReceivedRequest;
 import dev.tidemark.transaction.WriteVerifier;
@@ -71,7 +72,8 @@ final class ProduceRun {
             DecompressionBudget.onShard(Math.min(MAX_SHARD_BYTES, shardBytes)),
             DecompressionBudget.ofRequest(request.sizeInBytes()),
             new AtomicBoolean(),
-            RestoreField.idIn(data));
+            RestoreField.idIn(data),
+            ExpectedEnd.of(data));
     if (acks == 1) {
       request.sendOnlyIf(() -> options.mayRespond(router));
     }

@@ -3,6 +3,7 @@ package dev.tidemark.controller.topic;
 import dev.tidemark.controller.decision.Decision;
 import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.metadata.RejectedException;
+import dev.tidemark.metadata.SchemasTopic;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -88,6 +89,11 @@ public final class PartitionAddition {
       throw new RejectedException(
           Errors.INVALID_PARTITIONS,
           "Coordinators find their state by this topic's partition count, so it cannot change. Reassign its partitions to spread the load.");
+    }
+    if (SchemasTopic.isManaged(image, topic.name())) {
+      throw new RejectedException(
+          Errors.INVALID_PARTITIONS,
+          "The schema registry keeps its schemas in one partition, so this topic cannot have more.");
     }
     int present = topic.partitions().size();
     int additional = requested.count() - present;

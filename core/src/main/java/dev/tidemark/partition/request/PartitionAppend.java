@@ -5,12 +5,15 @@ import static java.util.Objects.requireNonNull;
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.ClientBatch;
+import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.TransactionChecks;
 import dev.tidemark.log.common.AppendRejectedException;
 import dev.tidemark.log.common.AppendResult;
 import dev.tidemark.log.common.SegmentRollingException;
+import dev.tidemark.metadata.SchemasTopic;
 import dev.tidemark.partition.Partitions;
 import dev.tidemark.protocol.batch.BatchHeader;
+import dev.tidemark.protocol.field.ExpectedEnd;
 import dev.tidemark.protocol.request.ReceivedRequest;
 import dev.tidemark.replica.LeaderProofs;
 import dev.tidemark.replica.PartitionLeader;
@@ -274,6 +277,7 @@ final class PartitionAppend implements WaitingAcknowledgement {
     try {
       BatchHeader header = new BatchHeader().wrap(requireNonNull(batch.records()), recordsAt);
       checkTransaction(leader, header);
+      checkCondition(leader);
       if (header.hasProducerId()) {
         partitions.producerLimit().admit(leader.log(), header.producerId());
       }
@@ -316,6 +320,23 @@ final class PartitionAppend implements WaitingAcknowledgement {
     } catch (IOException e) {
       leader.countProduce(false);
       fail(Errors.KAFKA_STORAGE_ERROR, "the write failed: " + e.getMessage());
+    }
+  }
+
+  /** Runs in the append's own event, since the log may have grown during a validation or a roll. */
+  private void checkCondition(PartitionLeader leader) throws AppendRejectedException {
+    ExpectedEnd expected = batch.options().expectedEnd();
+    PartitionLog log = leader.log();
+    if (expected == null && partitions.isReservedForRegistry(log.id().topic())) {
+      throw new AppendRejectedException(
+          Errors.POLICY_VIOLATION,
+          "The built-in schema registry writes %s. To give it to another registry, set its config %s=false."
+              .formatted(SchemasTopic.NAME, SchemasTopic.MANAGED));
+    }
+    if (expected != null
+        && !expected.equals(new ExpectedEnd(leader.leaderEpoch(), log.logEndOffset()))) {
+      throw new AppendRejectedException(
+          ExpectedEnd.MISMATCH, log.id() + " has another end offset or leader epoch.");
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.tidemark.partition.request;
 
 import dev.tidemark.protocol.batch.DecompressionBudget;
+import dev.tidemark.protocol.field.ExpectedEnd;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param inBackground the decompression budget for validation in the background
  * @param usesLease set, on any shard, once an acknowledgment relies on the lease
  * @param restoreId null unless the batches come from a backup
+ * @param expectedEnd null unless the append is conditional
  */
 public record ProduceOptions(
     short acks,
@@ -22,14 +24,23 @@ public record ProduceOptions(
     DecompressionBudget onShard,
     DecompressionBudget inBackground,
     AtomicBoolean usesLease,
-    @Nullable String restoreId) {
+    @Nullable String restoreId,
+    @Nullable ExpectedEnd expectedEnd) {
   public ProduceOptions(
       short acks,
       boolean allowsInternalTopics,
       boolean allowsZstd,
       DecompressionBudget onShard,
       DecompressionBudget inBackground) {
-    this(acks, allowsInternalTopics, allowsZstd, onShard, inBackground, new AtomicBoolean(), null);
+    this(
+        acks,
+        allowsInternalTopics,
+        allowsZstd,
+        onShard,
+        inBackground,
+        new AtomicBoolean(),
+        null,
+        null);
   }
 
   /** Whether the response may be sent now. The process may have paused since the append. */

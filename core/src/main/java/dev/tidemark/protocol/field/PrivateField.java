@@ -327,6 +327,12 @@ public enum PrivateField {
       "ProduceRequest",
       "UTF-8 text",
       "The id of the restore that sends these batches, which keep their offsets."),
+  EXPECTED_END(
+      10_160,
+      Release.FIFTH,
+      "ProduceRequest",
+      "int32 leader epoch, int64 offset",
+      "The leader appends the batch only in this epoch and at this offset. For the schema registry."),
   ELECTION_TARGET(
       10_080,
       Release.SECOND,
