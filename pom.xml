@@ -21,6 +21,7 @@
     <module>core</module>
     <module>sim</module>
     <module>client</module>
+    <module>schemas</module>
     <module>server</module>
     <module>cli</module>
     <module>distribution</module>
@@ -55,6 +56,13 @@
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <picocli.version>4.7.7</picocli.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
+    <avro.version>1.12.2</avro.version>
+    <wire.version>7.2.2</wire.version>
+    <protobuf.version>4.36.2</protobuf.version>
+    <common-protos.version>2.63.2</common-protos.version>
+    <gson.version>2.15.0</gson.version>
+    <pcollections.version>4.0.2</pcollections.version>
+    <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <slf4j.version>2.0.20</slf4j.version>
     <jspecify.version>1.0.0</jspecify.version>
 
@@ -71,7 +79,6 @@
     <asm.version>9.9.1</asm.version>
     <archunit.version>1.5.0</archunit.version>
     <swagger-parser.version>2.1.49</swagger-parser.version>
-    <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <jimfs.version>1.3.2</jimfs.version>
     <jazzer.version>0.30.0</jazzer.version>
     <lincheck.version>3.7</lincheck.version>
@@ -146,6 +153,7 @@
       <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-virtual</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-schemas</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-server</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-cli</artifactId><version>${project.version}</version></dependency>
@@ -206,7 +214,45 @@
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>${uplot.version}</version></dependency>
       <dependency><groupId>io.swagger.parser.v3</groupId><artifactId>swagger-parser-v3</artifactId><version>${swagger-parser.version}</version></dependency>
-      <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><version>${json-schema-validator.version}</version></dependency>
+      <dependency>
+        <groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><version>${json-schema-validator.version}</version>
+        <exclusions>
+          <exclusion><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></exclusion>
+        </exclusions>
+      </dependency>
+      <!-- Records need neither Avro's container files nor Wire's code generators. -->
+      <dependency>
+        <groupId>org.apache.avro</groupId><artifactId>avro</artifactId><version>${avro.version}</version>
+        <exclusions>
+          <exclusion><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId></exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.squareup.wire</groupId><artifactId>wire-schema-jvm</artifactId><version>${wire.version}</version>
+        <exclusions>
+          <exclusion><groupId>com.google.guava</groupId><artifactId>guava</artifactId></exclusion>
+          <exclusion><groupId>com.palantir.javapoet</groupId><artifactId>javapoet</artifactId></exclusion>
+          <exclusion><groupId>com.squareup</groupId><artifactId>*</artifactId></exclusion>
+          <exclusion><groupId>org.jetbrains</groupId><artifactId>annotations</artifactId></exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><version>${protobuf.version}</version>
+        <exclusions>
+          <exclusion><groupId>com.google.code.findbugs</groupId><artifactId>jsr305</artifactId></exclusion>
+          <exclusion><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId></exclusion>
+        </exclusions>
+      </dependency>
+      <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
+      <dependency><groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId><version>${common-protos.version}</version></dependency>
+      <!-- Newer than the one that protobuf-java-util brings. -->
+      <dependency>
+        <groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version>
+        <exclusions>
+          <exclusion><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId></exclusion>
+        </exclusions>
+      </dependency>
+      <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>${pcollections.version}</version></dependency>
       <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><version>${jose4j.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <!-- Newer than the one that kafka-clients brings. -->

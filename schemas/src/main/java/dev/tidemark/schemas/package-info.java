@@ -1,0 +1,5 @@
+/** The values that all parts of the schema registry share. See docs/schemas.md. */
+@NullMarked
+package dev.tidemark.schemas;
+
+import org.jspecify.annotations.NullMarked;

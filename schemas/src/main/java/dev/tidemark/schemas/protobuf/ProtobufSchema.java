@@ -1,0 +1,143 @@
+package dev.tidemark.schemas.protobuf;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.util.JsonFormat;
+import dev.tidemark.schemas.JsonText;
+import dev.tidemark.schemas.format.LimitedText;
+import dev.tidemark.schemas.format.ParsedSchema;
+import dev.tidemark.schemas.format.Referenced;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Base64;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A Protobuf file. Text and Base64 descriptors both become a descriptor, from which the stored text
+ * is printed, so a schema has one id whichever form a client sends.
+ */
+public final class ProtobufSchema implements ParsedSchema {
+  /** An empty message takes two bytes in a record, and over a hundred in memory. */
+  private static final int MAX_RECORD_BYTES = 256 << 10;
+
+  private final FileDescriptor file;
+  private final FileDescriptorProto proto;
+  private final String text;
+
+  private ProtobufSchema(ProtoFiles.Linked linked) {
+    this.file = linked.file();
+    this.proto = linked.proto();
+    this.text = ProtoPrinter.print(proto, file);
+  }
+
+  public static ParsedSchema parse(String text, List<Referenced> referenced) {
+    return new ProtobufSchema(new ProtoFiles(referenced).link("default", text));
+  }
+
+  @Override
+  public String canonicalText() {
+    return text;
+  }
+
+  @Override
+  public String normalizedText() {
+    return ProtoPrinter.print(ProtoOrder.normalized(proto), file);
+  }
+
+  @Override
+  public String identity() {
+    return ProtoPrinter.print(ProtoOrder.grouped(proto), file);
+  }
+
+  @Override
+  public String serialized() {
+    return Base64.getEncoder().encodeToString(proto.toByteArray());
+  }
+
+  @Override
+  public List<String> problemsReading(ParsedSchema writer) {
+    return ProtoCompatibility.problems(((ProtobufSchema) writer).file, file);
+  }
+
+  @Override
+  public Content decode(byte[] payload) throws IOException {
+    if (payload.length > MAX_RECORD_BYTES) {
+      throw new IOException("Protobuf records are decoded up to " + MAX_RECORD_BYTES + " bytes");
+    }
+    CodedInputStream in = CodedInputStream.newInstance(payload);
+    Descriptor type = readType(in);
+    LimitedText json = new LimitedText();
+    JsonFormat.printer()
+        .usingTypeRegistry(types())
+        .preservingProtoFieldNames()
+        .alwaysPrintFieldsWithNoPresence()
+        .omittingInsignificantWhitespace()
+        .appendTo(DynamicMessage.parseFrom(type, in), json);
+    return new Content(json.toString(), type.equals(first()) ? null : type.getFullName());
+  }
+
+  /** A record starts with the path of indexes to its message. No index stands for the first. */
+  private Descriptor readType(CodedInputStream in) throws IOException {
+    Descriptor type = first();
+    List<Descriptor> choices = file.getMessageTypes();
+    for (int left = in.readSInt32(); left > 0; left--) {
+      int index = in.readSInt32();
+      if (index < 0 || index >= choices.size()) {
+        throw new IOException("it names a message that the schema lacks");
+      }
+      type = choices.get(index);
+      choices = type.getNestedTypes();
+    }
+    return type;
+  }
+
+  @Override
+  public byte[] encode(Content content) throws IOException {
+    Descriptor type = content.messageType() == null ? first() : find(content.messageType());
+    DynamicMessage.Builder message = DynamicMessage.newBuilder(type);
+    JsonFormat.parser()
+        .usingTypeRegistry(types())
+        .merge(JsonText.parse(content.json()).toString(), message);
+    Deque<Integer> indexes = new ArrayDeque<>();
+    for (Descriptor at = type; at != null && !type.equals(first()); at = at.getContainingType()) {
+      indexes.addFirst(at.getIndex());
+    }
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+    out.writeSInt32NoTag(indexes.size());
+    for (int index : indexes) {
+      out.writeSInt32NoTag(index);
+    }
+    message.build().writeTo(out);
+    out.flush();
+    return bytes.toByteArray();
+  }
+
+  private Descriptor first() throws IOException {
+    if (file.getMessageTypes().isEmpty()) {
+      throw new IOException("the schema has no message");
+    }
+    return file.getMessageTypes().get(0);
+  }
+
+  private Descriptor find(String name) throws IOException {
+    Map<String, Descriptor> all = ProtoFiles.messagesOf(file);
+    Descriptor type = all.getOrDefault(name, all.get(file.getPackage() + "." + name));
+    if (type == null) {
+      throw new IOException(
+          "the schema has no message '%s', only %s".formatted(name, all.keySet()));
+    }
+    return type;
+  }
+
+  private JsonFormat.TypeRegistry types() {
+    return JsonFormat.TypeRegistry.newBuilder().add(file.getMessageTypes()).build();
+  }
+}
