@@ -59,8 +59,14 @@ public interface Caller extends AutoCloseable {
    */
   default ApiMessage call(String host, int port, ApiMessage request, int version, int timeoutMs)
       throws IOException {
+    return call(host, port, "tidemark-cli", request, version, timeoutMs);
+  }
+
+  default ApiMessage call(
+      String host, int port, String clientId, ApiMessage request, int version, int timeoutMs)
+      throws IOException {
     ApiKeys api = ApiKeys.forId(request.apiKey());
-    RequestHeader header = new RequestHeader(api, (short) version, "tidemark-cli", 0);
+    RequestHeader header = new RequestHeader(api, (short) version, clientId, 0);
     ByteBuffer body =
         RequestUtils.serialize(header.data(), header.headerVersion(), request, (short) version);
     ByteBuffer frame =

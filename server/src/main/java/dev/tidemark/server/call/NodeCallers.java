@@ -32,6 +32,13 @@ public final class NodeCallers implements AutoCloseable {
     return clientConfigs(listener, BROKER_MECHANISM);
   }
 
+  /** Like {@link #brokers()}, for many requests. Its user closes it. */
+  public Caller keepingConnectionsToBrokers() {
+    return config.cluster().isStandalone()
+        ? Caller.PLAINTEXT // there is no other broker, and perhaps no such listener
+        : Caller.keepingConnections(brokerClientConfigs(config.cluster().interBrokerListener()));
+  }
+
   /** The caller for the controller listener. */
   public Caller controllers() {
     return of(config.cluster().controllerListener(), "sasl.mechanism.controller.protocol");

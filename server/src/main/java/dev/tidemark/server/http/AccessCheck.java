@@ -41,11 +41,11 @@ final class AccessCheck {
           "Records are served only on a loopback listener, because this node authenticates nobody. Bind tidemark.http.listener to 127.0.0.1, enable SASL (docs/security.md), or use a Kafka client.");
     }
     String host = call.header("Host");
-    if (access == Route.Access.PRIVATE_NAME
-        && (!loopback || isPrivate(host) || !isFromBrowser(call))) {
+    boolean isHarmlessName = !loopback || isPrivate(host) || !isFromBrowser(call);
+    if (access == Route.Access.PRIVATE_NAME && isHarmlessName) {
       return;
     }
-    if (loopback && !isLocal(host)) {
+    if (loopback && !isLocal(host) && !(access == Route.Access.NO_FOREIGN_PAGE && isHarmlessName)) {
       throw HttpException.forbidden(
           "Host '"
               + host

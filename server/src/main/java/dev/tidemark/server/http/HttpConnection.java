@@ -111,13 +111,13 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
     if (state == State.RECEIVING && call != null) {
       send(
-          new HttpException(
+          router.replyTo(
+              new HttpException(
                   REQUEST_TIMEOUT,
                   "REQUEST_TIMED_OUT",
                   "The request body did not arrive within "
                       + state.limitSeconds
-                      + " s. Check its Content-Length.")
-              .reply(),
+                      + " s. Check its Content-Length.")),
           false);
     } else {
       close();
@@ -176,7 +176,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
       try {
         accept(part);
       } catch (HttpException e) {
-        send(e.reply(), false);
+        send(router.replyTo(e), false);
       } finally {
         ReferenceCountUtil.release(part);
       }

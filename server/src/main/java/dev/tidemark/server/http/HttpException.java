@@ -9,6 +9,7 @@ import io.netty.handler.codec.http.TooLongHttpLineException;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -102,13 +103,17 @@ public final class HttpException extends RuntimeException {
     return status;
   }
 
+  public Map<String, String> headers() {
+    return headers;
+  }
+
   /** Where a redirect leads; null for other errors. */
   @Nullable String location() {
     return headers.get("Location");
   }
 
   /** A browser's EventSource gives up for good on any status but 200. */
-  HttpReply replyTo(HttpCall call) {
+  HttpReply replyTo(HttpCall call, Function<HttpException, HttpReply> usual) {
     if (isForConsoleWindow(call)) {
       HttpReply text =
           HttpReply.text(HttpResponseStatus.valueOf(status), String.valueOf(getMessage()));
@@ -117,7 +122,7 @@ public final class HttpException extends RuntimeException {
     if (!isRetriable()
         || !call.method().equals("GET")
         || !call.header("Accept").equals("text/event-stream")) {
-      return reply();
+      return usual.apply(this);
     }
     String event =
         "retry: %s000\nevent: failure\ndata: %s\n"
@@ -162,9 +167,6 @@ public final class HttpException extends RuntimeException {
     if (isRetriable()) {
       reply = reply.withHeader("Retry-After", "1");
     }
-    for (Map.Entry<String, String> header : headers.entrySet()) {
-      reply = reply.withHeader(header.getKey(), header.getValue());
-    }
-    return reply;
+    return reply.withHeaders(headers);
   }
 }

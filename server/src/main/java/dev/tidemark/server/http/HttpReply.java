@@ -91,8 +91,12 @@ public record HttpReply(
   }
 
   public HttpReply withHeader(String name, String value) {
+    return withHeaders(Map.of(name, value));
+  }
+
+  public HttpReply withHeaders(Map<String, String> more) {
     Map<String, String> all = new LinkedHashMap<>(headers);
-    all.put(name, value);
+    all.putAll(more);
     return new HttpReply(status, contentType, body, all, rest);
   }
 }

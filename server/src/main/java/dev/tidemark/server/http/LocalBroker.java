@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,6 +99,11 @@ public final class LocalBroker {
   /** Runs {@code step} on the data shard after a delay. Call on that shard. */
   public void schedule(long delayMs, Runnable step) {
     data.timers().schedule(delayMs, step);
+  }
+
+  /** The metadata that this node knows to be committed. Throws a 503 error unless it is serving. */
+  public MetadataImage metadata() {
+    return serving().committedMetadata();
   }
 
   private Broker serving() {

@@ -3,6 +3,7 @@ package dev.tidemark.server.http;
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.InboundFrame;
 import dev.tidemark.env.OutboundFrame;
+import dev.tidemark.node.Broker;
 import dev.tidemark.server.call.Caller;
 import java.io.EOFException;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,10 +49,22 @@ public final class LocalConnection implements Connection {
   /** Returns a caller that ignores the address that it is given. */
   public static Caller caller(LocalBroker local, Sender sender) {
     return (host, port, frame, timeoutMs) ->
-        new LocalConnection(sender).exchange(local, frame, timeoutMs);
+        new LocalConnection(sender).exchange(local, Broker::acceptInProcess, frame, timeoutMs);
   }
 
-  private ByteBuffer exchange(LocalBroker local, ByteBuffer frame, int timeoutMs)
+  /** Like {@link #caller}, for the node's own requests, to which no ACL or quota applies. */
+  public static Caller ownCaller(LocalBroker local) {
+    var sender =
+        new Sender("", InetAddress.getLoopbackAddress(), local.config().listeners().get(0).name());
+    return (host, port, frame, timeoutMs) ->
+        new LocalConnection(sender).exchange(local, Broker::acceptOwn, frame, timeoutMs);
+  }
+
+  private ByteBuffer exchange(
+      LocalBroker local,
+      BiFunction<Broker, Connection, Connection.Listener> accept,
+      ByteBuffer frame,
+      int timeoutMs)
       throws IOException {
     ByteBuffer request = frame.duplicate().position(frame.position() + Integer.BYTES).slice();
     try {
@@ -58,7 +72,7 @@ public final class LocalConnection implements Connection {
           .<Boolean>call(
               timeoutMs,
               (broker, sent) -> {
-                listener = broker.acceptInProcess(this);
+                listener = accept.apply(broker, this);
                 listener.onFrame(this, new HeapFrame(request));
                 sent.complete(true);
               })

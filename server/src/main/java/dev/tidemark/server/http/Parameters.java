@@ -21,6 +21,9 @@ public final class Parameters {
    * consistency level.
    */
   Parameters(Route route, String[] segments, URI uri) {
+    if (route.isForAllPaths()) {
+      return;
+    }
     for (int i = 0; i < segments.length; i++) {
       String pattern = route.segments().get(i);
       if (pattern.startsWith("{")) {

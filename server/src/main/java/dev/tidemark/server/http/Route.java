@@ -28,6 +28,8 @@ public record Route(
      * that a public web site could own.
      */
     PRIVATE_NAME,
+    /** Like {@link #PRIVATE_NAME}, and with the Origin check. For programs under any host name. */
+    NO_FOREIGN_PAGE,
     /** Requests that pass the Host and Origin checks. */
     SAME_ORIGIN,
     /**
@@ -60,7 +62,19 @@ public record Route(
         "POST", List.of(path.split("/", -1)), List.of(query), Access.LOOPBACK, rule, handler);
   }
 
+  /** A route for all methods and paths, whose handler reads the URL itself. */
+  public static Route forAllPaths(Access access, RouteRule rule, Handler handler) {
+    return new Route("", List.of(), List.of(), access, rule, handler);
+  }
+
+  boolean isForAllPaths() {
+    return segments.isEmpty();
+  }
+
   boolean matches(String[] path) {
+    if (isForAllPaths()) {
+      return true;
+    }
     if (path.length != segments.size()) {
       return false;
     }

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,6 +35,7 @@ public final class Router {
   private final AccessCheck access;
   private final HttpSecurity security;
   private final @Nullable PublicUrl publicUrl;
+  private final Function<HttpException, HttpReply> errors;
 
   /** The first matching route wins. */
   public Router(
@@ -41,6 +43,17 @@ public final class Router {
       InetSocketAddress listener,
       HttpSecurity security,
       @Nullable PublicUrl publicUrl) {
+    this(routes, listener, security, publicUrl, HttpException::reply);
+  }
+
+  /** {@code errors} gives errors the form of another API. */
+  public Router(
+      List<Route> routes,
+      InetSocketAddress listener,
+      HttpSecurity security,
+      @Nullable PublicUrl publicUrl,
+      Function<HttpException, HttpReply> errors) {
+    this.errors = errors;
     this.publicUrl = publicUrl;
     this.security = security;
     this.routes = List.copyOf(routes);
@@ -64,7 +77,7 @@ public final class Router {
         .authenticate(call)
         .handle(
             (done, failure) ->
-                Optional.ofNullable(failure).map(cause -> toError(call, cause).reply()));
+                Optional.ofNullable(failure).map(cause -> replyTo(toError(call, cause))));
   }
 
   CompletableFuture<HttpReply> handle(HttpCall call) {
@@ -78,7 +91,11 @@ public final class Router {
               }
               return reply;
             })
-        .exceptionally(failure -> toError(call, failure).replyTo(call));
+        .exceptionally(failure -> toError(call, failure).replyTo(call, errors));
+  }
+
+  HttpReply replyTo(HttpException error) {
+    return errors.apply(error);
   }
 
   /** A proxy may or may not have removed the public URL's prefix. */
@@ -110,7 +127,7 @@ public final class Router {
     Set<String> methods = new TreeSet<>();
     for (Route route : routes) {
       if (route.matches(path)) {
-        if (route.method().equals(call.method())) {
+        if (route.isForAllPaths() || route.method().equals(call.method())) {
           access.check(route.access(), call);
           Parameters parameters = new Parameters(route, path, call.uri());
           return security

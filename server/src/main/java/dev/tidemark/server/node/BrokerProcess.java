@@ -353,7 +353,7 @@ public final class BrokerProcess {
    * Opens the HTTP listener before the broker starts, so that health checks work during recovery.
    */
   private void openHttp() throws IOException, InterruptedException {
-    if (config.httpListener().isPresent()) {
+    if (config.servesHttp()) {
       http =
           new NodeHttp(
               config,
@@ -374,7 +374,9 @@ public final class BrokerProcess {
         .formatted(
             config.nodeId(),
             clusterId,
-            network().description() + (http == null ? "" : ", HTTP port " + http.port()),
+            network().description()
+                + (httpPort() == 0 ? "" : ", HTTP port " + httpPort())
+                + (schemasPort() == 0 ? "" : ", schema registry port " + schemasPort()),
             String.join(", ", config.logDirs()));
   }
 
@@ -396,6 +398,12 @@ public final class BrokerProcess {
   public int httpPort() {
     NodeHttp open = http;
     return open == null ? 0 : open.port();
+  }
+
+  /** The port of the schema registry; 0 if it is off. */
+  public int schemasPort() {
+    NodeHttp open = http;
+    return open == null ? 0 : open.schemasPort();
   }
 
   /** The routes of the HTTP listener, for tests that must cover them all. */

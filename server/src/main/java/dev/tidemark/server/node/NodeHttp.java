@@ -2,6 +2,7 @@ package dev.tidemark.server.node;
 
 import dev.tidemark.config.AuthorizerConfigs;
 import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.config.ConfigDefinition;
 import dev.tidemark.config.HostPort;
 import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.controller.broker.BrokerIncarnation;
@@ -22,6 +23,9 @@ import dev.tidemark.server.http.Router;
 import dev.tidemark.server.net.BindFailedException;
 import dev.tidemark.server.net.NettyShard;
 import dev.tidemark.server.records.RecordRoutes;
+import dev.tidemark.server.records.RecordSchemas;
+import dev.tidemark.server.registry.LazyRegistry;
+import dev.tidemark.server.registry.RegistryRoutes;
 import dev.tidemark.server.sasl.HttpAuthenticator;
 import dev.tidemark.server.tls.ListenerTls;
 import io.netty.bootstrap.ServerBootstrap;
@@ -40,13 +44,14 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Wires a node's HTTP listener. It has its own event loop, so that it responds even if the shards
- * hang.
+ * Wires a node's HTTP listener and its schema registry's. They have their own event loop, so that
+ * they respond even if the shards hang.
  */
 final class NodeHttp {
   private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.server.NodeHttp");
@@ -55,16 +60,19 @@ final class NodeHttp {
   private static final int STOP_TIMEOUT_SECONDS = 5;
   private static final int SNAPSHOT_THREADS = 12;
   private static final int PAGE_THREADS = 3;
+  private static final int SCHEMA_READER_THREADS = 4;
+  private static final int SCHEMA_PARSER_THREADS = 3;
 
   private final NettyShard loop;
   private final ProcessProbe probe;
   private final LocalBroker local;
   private final LocalBroker authorizing;
   private final HttpSecurity security;
-  private final InetSocketAddress address;
+  private final LazyRegistry registry;
   private final List<ExecutorService> workers = new CopyOnWriteArrayList<>();
   private final NodeMonitoring monitoring;
   private int port;
+  private int schemasPort;
   private volatile @Nullable DevControls controls;
 
   NodeHttp(
@@ -76,11 +84,6 @@ final class NodeHttp {
       Shard control,
       ProcessProbe probe,
       NodeMonitoring monitoring) {
-    HostPort configured = config.httpListener().orElseThrow();
-    this.address =
-        configured.host().isEmpty()
-            ? new InetSocketAddress(configured.port())
-            : new InetSocketAddress(configured.host(), configured.port());
     this.loop = loop;
     this.probe = probe;
     this.monitoring = monitoring;
@@ -90,32 +93,74 @@ final class NodeHttp {
     this.security =
         new HttpSecurity(
             config, credentials, loop, AuthorizerConfigs.isEnabled(config) ? authorizing : null);
+    this.registry = new LazyRegistry(local, () -> workers("schemas-refresh", 1));
+  }
+
+  private static InetSocketAddress addressOf(HostPort configured) {
+    return configured.host().isEmpty()
+        ? new InetSocketAddress(configured.port())
+        : new InetSocketAddress(configured.host(), configured.port());
   }
 
   void bind(@Nullable ListenerTls tls) throws IOException, InterruptedException {
+    port =
+        bind(
+            SupportedConfigs.TIDEMARK_HTTP_LISTENER,
+            local.config().httpListener(),
+            this::router,
+            tls);
+    schemasPort =
+        bind(
+            SupportedConfigs.TIDEMARK_SCHEMAS_LISTENER,
+            local.config().schemasListener(),
+            this::registryRouter,
+            tls);
+  }
+
+  /** Returns the port, or 0 if the listener is not configured. */
+  private int bind(
+      ConfigDefinition<HostPort> key,
+      Optional<HostPort> configured,
+      Function<InetSocketAddress, Router> router,
+      @Nullable ListenerTls tls)
+      throws IOException, InterruptedException {
+    if (configured.isEmpty()) {
+      return 0;
+    }
+    InetSocketAddress address = addressOf(configured.get());
     ServerBootstrap bootstrap =
         new ServerBootstrap()
             .group(loop.loop())
             .channelFactory(() -> loop.io().newServerChannel(address))
             .childOption(ChannelOption.ALLOCATOR, loop.frames());
     ChannelFuture bound =
-        new HttpEndpoint(this::router, tls == null ? channel -> {} : new Https(tls, loop))
+        new HttpEndpoint(
+                () -> router.apply(address), tls == null ? channel -> {} : new Https(tls, loop))
             .bind(bootstrap, address)
             .await();
     if (!bound.isSuccess()) {
-      throw new BindFailedException(
-          SupportedConfigs.TIDEMARK_HTTP_LISTENER.name(), address, bound.cause());
+      throw new BindFailedException(key.name(), address, bound.cause());
     }
-    port = ((InetSocketAddress) bound.channel().localAddress()).getPort();
     if (security.requiresAuthentication()
         && tls == null
         && !address.getAddress().isLoopbackAddress()) {
       LOG.warn(
           "HTTP credentials and records cross the network unencrypted; set tidemark.http.ssl.enable=true.");
     }
+    return ((InetSocketAddress) bound.channel().localAddress()).getPort();
   }
 
-  private Router router() {
+  private Router registryRouter(InetSocketAddress address) {
+    var routes =
+        new RegistryRoutes(
+            registry.get(),
+            workers("schemas-lookups", 1),
+            workers("schemas-readers", SCHEMA_READER_THREADS),
+            workers("schemas-parsers", SCHEMA_PARSER_THREADS));
+    return new Router(List.of(routes.route()), address, security, null, RegistryRoutes::replyTo);
+  }
+
+  private Router router(InetSocketAddress address) {
     return new Router(
         routes(), address, security, PublicUrl.of(local.config(), workers("http-relay", 1)));
   }
@@ -126,6 +171,7 @@ final class NodeHttp {
             new RecordRoutes(
                     local,
                     workers("http-records", 1),
+                    new RecordSchemas(registry, workers("http-schemas", SCHEMA_PARSER_THREADS)),
                     leaderId -> workers("http-forward-" + leaderId, FORWARD_THREADS_PER_LEADER))
                 .routes());
     routes.addAll(
@@ -174,12 +220,20 @@ final class NodeHttp {
     return port;
   }
 
+  int schemasPort() {
+    return schemasPort;
+  }
+
   /**
    * The endpoint that other brokers redirect to, if this listener serves records.
    *
    * @param brokerHost advertised in place of a wildcard address
    */
   Optional<BrokerIncarnation.Listener> advertised(String brokerHost) {
+    if (port == 0) {
+      return Optional.empty();
+    }
+    InetSocketAddress address = addressOf(local.config().httpListener().orElseThrow());
     InetAddress bound = address.getAddress();
     if (!bound.isLoopbackAddress() && !security.requiresAuthentication()) {
       return Optional.empty();
@@ -208,6 +262,7 @@ final class NodeHttp {
   void close() throws InterruptedException {
     loop.stop();
     workers.forEach(ExecutorService::shutdownNow);
+    registry.close();
     for (ExecutorService pool : workers) {
       boolean unused = pool.awaitTermination(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }

@@ -62,7 +62,7 @@ final class NodeSasl {
     List<ListenerAddress> own = new ArrayList<>(brokerConfig.listeners());
     own.addAll(brokerConfig.allListeners().controllers());
     own.stream().map(ListenerAddress::name).filter(this::usesSasl).forEach(this::openListener);
-    if (brokerConfig.httpListener().isPresent()
+    if (brokerConfig.servesHttp()
         && !listeners.containsKey(HTTP)
         && ListenerSaslConfig.namesMechanisms(HTTP, brokerConfig.security())) {
       openListener(HTTP);
@@ -178,7 +178,7 @@ final class NodeSasl {
     String interBrokerListener = brokerConfig.cluster().interBrokerListener();
     if (chosen.size() > 1
         && chosen.remove(interBrokerListener) != null
-        && brokerConfig.httpListener().isPresent()) {
+        && brokerConfig.servesHttp()) {
       LOG.info(
           "HTTP accepts the users of {}, not those of the inter-broker listener {}. To change that, set listener.name.http.sasl.enabled.mechanisms.",
           chosen.keySet(),

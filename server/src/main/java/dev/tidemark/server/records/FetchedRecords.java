@@ -7,6 +7,7 @@ import dev.tidemark.protocol.batch.StoredRecords;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes batches from a Fetch response or a lost tail as JSON, in the format and within the limits
@@ -20,6 +21,17 @@ public final class FetchedRecords {
   /** Writes the fields {@code records} and {@code nextOffset}. Ignores an incomplete last batch. */
   public static void write(JsonGenerator json, ByteBuffer batches, long startOffset, int maxRecords)
       throws IOException {
+    write(json, batches, startOffset, maxRecords, null);
+  }
+
+  /** Also decodes by schemas, unless {@code decoding} is null. */
+  public static void write(
+      JsonGenerator json,
+      ByteBuffer batches,
+      long startOffset,
+      int maxRecords,
+      @Nullable SchemaDecoding decoding)
+      throws IOException {
     long next = Math.max(startOffset, StoredRecords.nextOffset(batches));
     Served served =
         new Served(
@@ -32,6 +44,6 @@ public final class FetchedRecords {
             new StableRange(next, List.of()),
             null,
             UNKNOWN);
-    new RecordsJson(json, served, maxRecords, false, null).writeRecords();
+    new RecordsJson(json, served, maxRecords, false, null).with(decoding).writeRecords();
   }
 }

@@ -3,12 +3,15 @@ package dev.tidemark.server.records;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import dev.tidemark.server.http.HttpException;
+import dev.tidemark.server.records.RecordSchemas.Encoder;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -26,16 +29,24 @@ final class ProduceBody {
 
   private final JsonParser json;
   private final long nowMs;
+  private final @Nullable Encoder keys;
+  private final @Nullable Encoder values;
   private int headerCount;
+  private long encodedBytes;
 
-  private ProduceBody(JsonParser json, long nowMs) {
+  private ProduceBody(
+      JsonParser json, long nowMs, @Nullable Encoder keys, @Nullable Encoder values) {
+    this.keys = keys;
+    this.values = values;
     this.json = json;
     this.nowMs = nowMs;
   }
 
-  static List<SimpleRecord> parse(byte[] body, long nowMs) {
+  /** With an encoder, a key or value is JSON of any type, which a schema turns into bytes. */
+  static List<SimpleRecord> parse(
+      byte[] body, long nowMs, @Nullable Encoder keys, @Nullable Encoder values) {
     try (JsonParser json = FACTORY.createParser(body)) {
-      return new ProduceBody(json, nowMs).records();
+      return new ProduceBody(json, nowMs, keys, values).records();
     } catch (IOException e) {
       throw HttpException.invalid(
           "Invalid JSON: %s. Send %s."
@@ -76,8 +87,8 @@ final class ProduceBody {
     List<Header> headers = new ArrayList<>();
     while (json.nextValue() != JsonToken.END_OBJECT) {
       switch (json.currentName()) {
-        case "key", "keyBase64" -> key.read();
-        case "value", "valueBase64" -> value.read();
+        case "key", "keyBase64", "keyJson" -> key.read(keys);
+        case "value", "valueBase64", "valueJson" -> value.read(values);
         case "timestamp" -> {
           expect(
               json.isExpectedNumberIntToken() && json.getLongValue() >= 0,
@@ -109,8 +120,8 @@ final class ProduceBody {
     Content value = new Content();
     while (json.nextValue() != JsonToken.END_OBJECT) {
       switch (json.currentName()) {
-        case "key" -> key.read();
-        case "value", "valueBase64" -> value.read();
+        case "key" -> key.read(null);
+        case "value", "valueBase64" -> value.read(null);
         default -> throw unexpected("key, value or valueBase64");
       }
     }
@@ -125,12 +136,30 @@ final class ProduceBody {
     private boolean present;
     private byte @Nullable [] bytes;
 
-    void read() throws IOException {
+    void read(@Nullable Encoder encoder) throws IOException {
       expect(!present, "either text or Base64, not both");
       present = true;
       if (json.hasToken(JsonToken.VALUE_NULL)) {
         return;
       }
+      if (encoder != null && !json.currentName().endsWith("Base64")) {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator copy = FACTORY.createGenerator(text)) {
+          copyExactly(copy);
+        }
+        bytes = encoder.encode(text.toString());
+        encodedBytes += bytes.length;
+        if (encodedBytes
+            > RecordsJson.MAX_BATCH_BYTES) { // defaults can make a record far larger than its JSON
+          throw HttpException.tooLarge(
+              "The encoded records exceed "
+                  + RecordsJson.MAX_BATCH_BYTES
+                  + " bytes. Split the request.");
+        }
+        return;
+      }
+      expect(
+          !json.currentName().endsWith("Json"), "the parameter key-schema or value-schema with it");
       expect(json.hasToken(JsonToken.VALUE_STRING), "a string or null");
       String text = json.getText();
       if (json.currentName().endsWith("Base64")) {
@@ -143,6 +172,15 @@ final class ProduceBody {
         bytes = text.getBytes(UTF_8);
         expect(new String(bytes, UTF_8).equals(text), "valid Unicode; use Base64 for other bytes");
       }
+    }
+  }
+
+  /** Copies the current value without rounding its numbers. */
+  private void copyExactly(JsonGenerator copy) throws IOException {
+    copy.copyCurrentEventExact(json);
+    while (!copy.getOutputContext().inRoot()) {
+      json.nextToken();
+      copy.copyCurrentEventExact(json);
     }
   }
 

@@ -7,24 +7,31 @@ import dev.tidemark.freshness.TokenVerdict;
 import dev.tidemark.server.http.HttpException;
 import dev.tidemark.server.http.Parameters;
 import java.util.List;
+import java.util.Locale;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The validated parameters of a read.
  *
- * @param base64 whether keys and values are returned in Base64 even if they are valid text
  * @param reached the position of the earlier page that this read continues, if any
  */
 record ReadRequest(
     ContractRead read,
     String consistency,
     int maxRecords,
-    boolean base64,
+    Encoding encoding,
     @Nullable Position reached) {
   private static final int DEFAULT_BYTES = 256 << 10;
   private static final int MAX_BYTES = 1 << 20;
   private static final int DEFAULT_RECORDS = 500;
+
+  /** How keys and values are returned. What does not suit the encoding is returned in Base64. */
+  enum Encoding {
+    AUTO,
+    BASE64,
+    SCHEMA
+  }
 
   static ReadRequest parse(Parameters parameters) {
     TopicPartition partition = parameters.partition();
@@ -60,7 +67,8 @@ record ReadRequest(
         read,
         level,
         parameters.number("max-records", 1, RecordRoutes.MAX_RECORDS, DEFAULT_RECORDS),
-        parameters.choice("encoding", "auto", "base64").equals("base64"),
+        Encoding.valueOf(
+            parameters.choice("encoding", "auto", "base64", "schema").toUpperCase(Locale.ROOT)),
         null);
   }
 
@@ -78,7 +86,7 @@ record ReadRequest(
         copy(offset, token, read.maxBytes(), 0),
         consistency,
         maxRecords,
-        base64,
+        encoding,
         position == null ? reached : position);
   }
 

@@ -3,6 +3,7 @@ package dev.tidemark.server.records;
 import dev.tidemark.freshness.RecordResult.Served;
 import dev.tidemark.server.http.HttpReply;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The response to one read.
@@ -10,14 +11,15 @@ import io.netty.handler.codec.http.HttpResponseStatus;
  * @param next the read that continues after it
  */
 record RecordPage(HttpReply reply, boolean isEmpty, ReadRequest next) {
-  static RecordPage of(ReadRequest request, Served served, int brokerId) {
+  static RecordPage of(
+      ReadRequest request, Served served, int brokerId, @Nullable SchemaDecoding decoding) {
     request.requireSameTopic(served.position());
     RecordsJson[] records = new RecordsJson[1];
     HttpReply reply =
         HttpReply.json(
             HttpResponseStatus.OK,
             json -> {
-              records[0] = new RecordsJson(json, request, served);
+              records[0] = new RecordsJson(json, request, served).with(decoding);
               records[0].write();
               json.writeStringField("consistency", request.consistency());
               json.writeObjectField(

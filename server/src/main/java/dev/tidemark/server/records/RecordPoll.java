@@ -26,6 +26,7 @@ final class RecordPoll {
 
   private final LocalBroker local;
   private final Executor worker;
+  private final RecordSchemas schemas;
   private final HttpCall call;
   private final Deadline deadline;
   private final CompletableFuture<RecordPage> result = new CompletableFuture<>();
@@ -33,9 +34,10 @@ final class RecordPoll {
   /** The outcome of a step: exactly one component is set. */
   private record Step(@Nullable Served served, CallerQuotas.@Nullable Debt debt) {}
 
-  RecordPoll(LocalBroker local, Executor worker, HttpCall call, int waitMs) {
+  RecordPoll(LocalBroker local, Executor worker, RecordSchemas schemas, HttpCall call, int waitMs) {
     this.local = local;
     this.worker = worker;
+    this.schemas = schemas;
     this.call = call;
     this.deadline = Deadline.afterMs(waitMs);
   }
@@ -121,9 +123,15 @@ final class RecordPoll {
       var unused = call.loop().schedule(() -> step(request, 0), delayMs, TimeUnit.MILLISECONDS);
       return CompletableFuture.completedFuture(null);
     }
+    boolean decodes = request.encoding() == ReadRequest.Encoding.SCHEMA;
     return CompletableFuture.supplyAsync(
-            () -> RecordPage.of(request, served, local.config().nodeId()),
-            RecordsJson.isCheap(served) ? Runnable::run : worker)
+            () ->
+                RecordPage.of(
+                    request,
+                    served,
+                    local.config().nodeId(),
+                    decodes ? schemas.decoding(call) : null),
+            decodes ? schemas.worker() : RecordsJson.isCheap(served) ? Runnable::run : worker)
         .thenAccept(this::onPage);
   }
 

@@ -50,9 +50,13 @@ public final class RecordRoutes {
 
   private static final int CHEAP_BODY_BYTES = 32 << 10;
   private static final short ACKS_ALL = -1;
+  private static final String[] PRODUCE_PARAMETERS = {
+    "acks", "key", "timeout-ms", "key-schema", "key-message", "value-schema", "value-message"
+  };
 
   private final LocalBroker local;
   private final Executor worker;
+  private final RecordSchemas schemas;
 
   private final ProduceForwarder forwarder;
   private final Semaphore waiting = new Semaphore(MAX_WAITING);
@@ -61,9 +65,11 @@ public final class RecordRoutes {
    * {@code forwarding} creates the pool whose threads block while they call the broker with that
    * id.
    */
-  public RecordRoutes(LocalBroker local, Executor worker, IntFunction<Executor> forwarding) {
+  public RecordRoutes(
+      LocalBroker local, Executor worker, RecordSchemas schemas, IntFunction<Executor> forwarding) {
     this.local = local;
     this.worker = worker;
+    this.schemas = schemas;
     this.forwarder = new ProduceForwarder(forwarding);
   }
 
@@ -80,16 +86,9 @@ public final class RecordRoutes {
             "/v1/topics/{topic}/records",
             RouteRule.topic(WRITE, Parameters::topic),
             this::produceByKey,
-            "acks",
-            "key",
-            "timeout-ms"),
+            PRODUCE_PARAMETERS),
         Route.post(
-            RECORDS,
-            RouteRule.topic(WRITE, Parameters::topic),
-            this::produce,
-            "acks",
-            "key",
-            "timeout-ms"),
+            RECORDS, RouteRule.topic(WRITE, Parameters::topic), this::produce, PRODUCE_PARAMETERS),
         Route.post(
             "/v1/fences/{name}",
             RouteRule.topic(WRITE, parameters -> FenceTopic.NAME),
@@ -134,14 +133,17 @@ public final class RecordRoutes {
     if (waitMs > 0) {
       admitWaiting(call);
     }
-    return new RecordPoll(local, worker, call, waitMs).start(request).thenApply(RecordPage::reply);
+    return new RecordPoll(local, worker, schemas, call, waitMs)
+        .start(request)
+        .thenApply(RecordPage::reply);
   }
 
   private CompletableFuture<HttpReply> stream(HttpCall call, Parameters parameters) {
     ReadRequest request = ReadRequest.parse(parameters);
     int durationMs = parameters.number("duration-ms", 1, MAX_STREAM_MS, MAX_STREAM_MS);
     admitWaiting(call);
-    return new EventStream(call, waitMs -> new RecordPoll(local, worker, call, waitMs), durationMs)
+    return new EventStream(
+            call, waitMs -> new RecordPoll(local, worker, schemas, call, waitMs), durationMs)
         .open(request);
   }
 
@@ -163,13 +165,13 @@ public final class RecordRoutes {
     return CompletableFuture.completedFuture(body)
         .thenComposeAsync(
             bytes -> produce.writeTo(partition, records(call, parameters, bytes)),
-            body.length <= CHEAP_BODY_BYTES ? Runnable::run : worker);
+            parserOf(parameters, body, Runnable::run));
   }
 
   private CompletableFuture<HttpReply> produceByKey(HttpCall call, Parameters parameters) {
     ProduceCall produce = produceCall(call, parameters);
     byte[] body = call.body();
-    Executor executor = body.length <= CHEAP_BODY_BYTES ? call.loop() : worker;
+    Executor executor = parserOf(parameters, body, call.loop());
     return CompletableFuture.completedFuture(body)
         .thenComposeAsync(
             bytes ->
@@ -185,17 +187,30 @@ public final class RecordRoutes {
         local, call, parameters.topic(), acks, Deadline.afterMs(timeoutMs(parameters)));
   }
 
-  private static List<SimpleRecord> records(HttpCall call, Parameters parameters, byte[] body) {
+  private Executor parserOf(Parameters parameters, byte[] body, Executor ifCheap) {
+    if (parameters.has("key-schema") || parameters.has("value-schema")) {
+      return schemas.worker();
+    }
+    return body.length <= CHEAP_BODY_BYTES ? ifCheap : worker;
+  }
+
+  private List<SimpleRecord> records(HttpCall call, Parameters parameters, byte[] body) {
     long nowMs = System.currentTimeMillis();
+    RecordSchemas.Encoder keys = schemas.encoder(call, parameters, "key");
+    RecordSchemas.Encoder values = schemas.encoder(call, parameters, "value");
     byte[] key = parameters.has("key") ? parameters.text("key").getBytes(UTF_8) : null;
     if (!call.isJson()) {
-      return List.of(new SimpleRecord(nowMs, key, body));
+      return List.of(
+          new SimpleRecord(
+              nowMs,
+              key == null || keys == null ? key : keys.encode(parameters.text("key")),
+              values == null ? body : values.encode(new String(body, UTF_8))));
     }
     if (key != null) {
       throw HttpException.invalid(
           "Parameter 'key' does not apply to a JSON body. Give each record its key, or send one value as text/plain.");
     }
-    return ProduceBody.parse(body, nowMs);
+    return ProduceBody.parse(body, nowMs, keys, values);
   }
 
   private CompletableFuture<HttpReply> acquireFence(HttpCall call, Parameters parameters) {

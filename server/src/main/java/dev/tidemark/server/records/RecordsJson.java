@@ -8,6 +8,7 @@ import dev.tidemark.freshness.Position;
 import dev.tidemark.freshness.RecordResult.Served;
 import dev.tidemark.log.common.AbortedTxn;
 import dev.tidemark.protocol.batch.BatchHeader;
+import dev.tidemark.schemas.codec.RecordCodec;
 import dev.tidemark.server.http.HttpException;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -48,6 +49,7 @@ final class RecordsJson {
   private final @Nullable Position given;
   private final Served served;
   private final Map<Long, ArrayDeque<AbortedTxn>> abortedByProducer;
+  private @Nullable SchemaDecoding schemas;
   private int records;
   private int headers;
   private long decodedBytes;
@@ -56,7 +58,12 @@ final class RecordsJson {
   private boolean complete;
 
   RecordsJson(JsonGenerator json, ReadRequest request, Served served) {
-    this(json, served, request.maxRecords(), request.base64(), request.read().token());
+    this(
+        json,
+        served,
+        request.maxRecords(),
+        request.encoding() == ReadRequest.Encoding.BASE64,
+        request.read().token());
   }
 
   /** {@code given} is the request's token. */
@@ -72,6 +79,12 @@ final class RecordsJson {
             .collect(
                 Collectors.groupingBy(
                     AbortedTxn::producerId, Collectors.toCollection(ArrayDeque::new)));
+  }
+
+  /** Decodes keys and values by their schemas, unless {@code decoding} is null. */
+  RecordsJson with(@Nullable SchemaDecoding decoding) {
+    schemas = decoding;
+    return this;
   }
 
   /** Whether decoding is quick enough for the event loop. */
@@ -206,7 +219,7 @@ final class RecordsJson {
     if (offset < served.startOffset()) {
       return true;
     }
-    if (records == maxRecords) {
+    if (records == maxRecords || (records > 0 && schemas != null && schemas.isFull())) {
       return false;
     }
     ByteBuffer key = next(in);
@@ -230,8 +243,8 @@ final class RecordsJson {
         batch.timestampType() == TimestampType.LOG_APPEND_TIME
             ? batch.maxTimestamp()
             : timestampMs);
-    writeContent("key", key, base64);
-    writeContent("value", value, base64);
+    writePart("key", key, in, headerCount);
+    writePart("value", value, in, headerCount);
     json.writeArrayFieldStart("headers");
     for (int i = 0; i < headerCount; i++) {
       json.writeStartObject();
@@ -262,6 +275,29 @@ final class RecordsJson {
 
   private static @Nullable ByteBuffer next(ByteBuffer in) {
     return Utils.readBytes(in, ByteUtils.readVarint(in));
+  }
+
+  /** {@code headers} is positioned at the record's headers, and stays there. */
+  private void writePart(
+      String name, @Nullable ByteBuffer content, ByteBuffer headers, int headerCount)
+      throws IOException {
+    if (schemas == null
+        || content == null
+        || !schemas.write(
+            json, name, Utils.toArray(content), idHeader(name, headers.duplicate(), headerCount))) {
+      writeContent(name, content, base64);
+    }
+  }
+
+  private static byte @Nullable [] idHeader(String part, ByteBuffer headers, int count) {
+    ByteBuffer wanted = UTF_8.encode(RecordCodec.idHeaderOf(part));
+    ByteBuffer last = null;
+    for (int i = 0; i < count; i++) {
+      boolean matches = wanted.equals(next(headers));
+      ByteBuffer value = next(headers);
+      last = matches ? value : last;
+    }
+    return last == null ? null : Utils.toArray(last);
   }
 
   private void writeContent(String name, @Nullable ByteBuffer content, boolean base64)

@@ -41,7 +41,7 @@ class OpenApiTest {
                                         .toList())));
     List<String> real =
         new ArrayList<>(List.of("GET /livez[]", "GET /readyz[]", "GET /syncz[]", "GET /metrics[]"));
-    for (Route route : new RecordRoutes(null, null, null).routes()) {
+    for (Route route : new RecordRoutes(null, null, null, null).routes()) {
       real.add(route.method() + " " + String.join("/", route.segments()) + route.query());
     }
     assertThat(documented).containsExactlyInAnyOrderElementsOf(real);

@@ -25,7 +25,11 @@ class RecordsJsonTest {
   private static String decode(ByteBuffer batches) {
     ReadRequest request =
         new ReadRequest(
-            new ContractRead("t", 0, 0, 1, -1, null, false, false, 1), "eventual", 10, false, null);
+            new ContractRead("t", 0, 0, 1, -1, null, false, false, 1),
+            "eventual",
+            10,
+            ReadRequest.Encoding.AUTO,
+            null);
     Served served = new Served(batches, 0, 1, 0, 0, 1, new StableRange(1, List.of()), null, 0);
     return new String(
         HttpReply.json(
