@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.IntFunction;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -59,7 +60,7 @@ public final class DevCluster {
       int httpPort,
       Path dir,
       DevSecurity security,
-      Map<String, String> further,
+      IntFunction<Map<String, String>> further,
       DevOverrides overrides,
       @Nullable EphemeralDirectory tempDir)
       throws CommandException {
@@ -75,7 +76,7 @@ public final class DevCluster {
     }
     List<NodeStart> configured = new ArrayList<>();
     for (NodeStart node : nodes) {
-      node.configs().putAll(further);
+      node.configs().putAll(further.apply(configured.size() + 1));
       configured.add(new NodeStart(overrides.applyTo(node.configs()), node.format()));
     }
     BrokerRun run = BrokerRun.start(configured, voting.count(), tempDir);

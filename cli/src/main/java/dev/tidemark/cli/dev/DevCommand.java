@@ -31,6 +31,15 @@ public final class DevCommand implements Callable<Integer> {
   @Nullable Integer httpPort;
 
   @Option(
+      names = "--registry-port",
+      paramLabel = "PORT",
+      description =
+          "The schema registry's port, such as Confluent's 8081. Default: "
+              + DevHttp.DEFAULT_REGISTRY_PORT
+              + ", or any free port if that is taken or --port is changed.")
+  @Nullable Integer registryPort;
+
+  @Option(
       names = "--data-dir",
       paramLabel = "DIR",
       description =
@@ -85,6 +94,7 @@ public final class DevCommand implements Callable<Integer> {
         new DevOptions(
             port,
             httpPort,
+            registryPort,
             dataDir,
             ephemeral,
             brokers,

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param port the first broker's port; 0 for any free port
  * @param httpPort the first broker's HTTP port; null for the default
+ * @param registryPort the schema registry's port; null for the default
  * @param dataDir the data directory; null for the default, or a temporary one if {@code ephemeral}
  * @param ephemeral whether the data is deleted on exit
  * @param brokers the number of brokers, on consecutive ports from {@code port}
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 public record DevOptions(
     int port,
     @Nullable Integer httpPort,
+    @Nullable Integer registryPort,
     @Nullable String dataDir,
     boolean ephemeral,
     int brokers,
@@ -56,6 +58,6 @@ public record DevOptions(
       }
     }
     return new DevOptions(
-        port, null, dataDir, ephemeral, brokers, null, false, null, null, Map.of());
+        port, null, null, dataDir, ephemeral, brokers, null, false, null, null, Map.of());
   }
 }

@@ -27,6 +27,7 @@ final class DevOverrides {
           Map.entry("listeners", "use --port, or " + SERVER),
           Map.entry("advertised.listeners", "use --port, or " + SERVER),
           Map.entry("tidemark.http.listener", "use --http-port"),
+          Map.entry("tidemark.schemas.listener", "use --registry-port"),
           Map.entry("tidemark.form", SERVER),
           Map.entry("tidemark.join", SERVER),
           Map.entry("log.dir", "use --data-dir"),

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,9 @@ public final class DevRun {
     requirePort("--port", options.port(), options.brokers());
     if (options.httpPort() != null) {
       requirePort("--http-port", options.httpPort(), options.brokers());
+    }
+    if (options.registryPort() != null) {
+      requirePort("--registry-port", options.registryPort(), 1);
     }
     DevOverrides overrides = new DevOverrides(options.overrides());
     DevFile file = options.apply() == null ? null : new DevFile(options.apply());
@@ -116,9 +120,16 @@ public final class DevRun {
       DevOverrides overrides,
       @Nullable EphemeralDirectory tempDir)
       throws CommandException {
+    Map<String, String> link = DevLink.brokerConfigs(options, dir);
+    IntFunction<Map<String, String>> further =
+        id -> {
+          Map<String, String> all = new LinkedHashMap<>(link);
+          all.putAll(DevHttp.registryConfigs(options, id));
+          return all;
+        };
     if (options.brokers() == 1 && !options.secure() && !DevCluster.existsIn(dir)) {
       Map<String, String> configs = configs(options.port(), DevHttp.firstPort(options), dir);
-      configs.putAll(DevLink.brokerConfigs(options, dir));
+      configs.putAll(further.apply(1));
       return BrokerRun.start(overrides.applyTo(configs), true, tempDir);
     }
     if (Files.exists(dir.resolve(LogDirIdentity.FILE))) {
@@ -133,7 +144,7 @@ public final class DevRun {
         DevHttp.firstPort(options),
         dir,
         security,
-        DevLink.brokerConfigs(options, dir),
+        further,
         overrides,
         tempDir);
   }

@@ -99,7 +99,9 @@ public final class BrokerRun {
   private static String remedy(IOException failure, boolean isDev) {
     if (failure instanceof BindFailedException bind) {
       boolean isHttp = bind.listener().equals(SupportedConfigs.TIDEMARK_HTTP_LISTENER.name());
-      String option = isHttp ? " (--http-port)" : " (--port)";
+      boolean isRegistry =
+          bind.listener().equals(SupportedConfigs.TIDEMARK_SCHEMAS_LISTENER.name());
+      String option = isHttp ? " (--http-port)" : isRegistry ? " (--registry-port)" : " (--port)";
       return isDev ? option : ""; // the message already has a remedy
     }
     String options = isDev ? " with --data-dir, or --ephemeral for a temporary one" : "";

@@ -57,7 +57,7 @@ class DevRunTest {
                     0,
                     folder,
                     DevSecurity.NONE,
-                    Map.of(),
+                    id -> Map.of(),
                     new DevOverrides(Map.of()),
                     null))
         .isInstanceOf(CommandException.class)
