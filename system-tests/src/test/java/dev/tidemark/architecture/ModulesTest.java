@@ -49,7 +49,7 @@ class ModulesTest {
       survey:    call contract
       link:      . call config net sasl survey tls
       diagnosis: call contract http metrics survey
-      declared:  call diagnosis
+      declared:  call diagnosis survey
       records:   call http
       dashboard: call contract http records survey
       join:      . call fs

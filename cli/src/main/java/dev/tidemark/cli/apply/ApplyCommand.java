@@ -120,7 +120,7 @@ public final class ApplyCommand extends AdminCommand {
       boolean isRefused = drops > 0 && !allowsDataLoss;
       boolean applies = !dryRun && !failsOnDrift && !isRefused;
       if (applies) {
-        plan.apply();
+        apply(plan, admin);
       }
       report.printOutcome(applies);
       if (failsOnDrift && !plan.changes().isEmpty()) {
@@ -133,6 +133,15 @@ public final class ApplyCommand extends AdminCommand {
       }
     } catch (DeclarationException e) {
       throw failed(e);
+    }
+  }
+
+  private void apply(Plan plan, Admin admin)
+      throws CommandException, DeclarationException, InterruptedException {
+    for (int id : plan.apply(bootstrap.calls(), await(admin.describeCluster().nodes()))) {
+      System.err.printf(
+          "Warning: broker %d still lacks some of the changes after %d s, so another run may find them again; see 'tidemark doctor'.%n",
+          id, Plan.VISIBLE_TIMEOUT.toSeconds());
     }
   }
 }

@@ -33,8 +33,8 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 
-/** Reads what a cluster has. */
-public final class ClusterReader {
+/** Reads what a cluster has, from whichever brokers the admin client picks. */
+public final class ClusterReader implements ClusterView {
   private final Admin admin;
 
   /**
@@ -99,12 +99,13 @@ public final class ClusterReader {
     return name.startsWith("__");
   }
 
-  Set<String> topicNames() throws DeclarationException, InterruptedException {
+  @Override
+  public Set<String> topicNames() throws DeclarationException, InterruptedException {
     return new TreeSet<>(AdminCalls.await(admin.listTopics().names(), "list the topics"));
   }
 
-  /** Leaves out a topic that was deleted meanwhile. */
-  Map<String, ExistingTopic> topics(Collection<String> names)
+  @Override
+  public Map<String, ExistingTopic> topics(Collection<String> names)
       throws DeclarationException, InterruptedException {
     Map<String, ExistingTopic> topics = new TreeMap<>();
     Map<TopicPartition, PartitionReassignment> moves = names.isEmpty() ? Map.of() : moves();
@@ -167,10 +168,6 @@ public final class ClusterReader {
     boolean isMirror =
         own.containsKey(TopicLink.NAME)
             && !TopicLink.State.WRITABLE.word().equals(own.get(TopicLink.STATE));
-    if (own.containsKey(CommitConfig.DRAINING)) {
-      own.remove(CommitConfig.SLACK); // it was unset, and stays until the switch is complete
-    }
-    own.keySet().removeIf(DeclaredTopic::isManagedConfig);
     // A partition that is being moved has its old and its new replicas.
     int replicas =
         topic.partitions().stream()
@@ -187,14 +184,24 @@ public final class ClusterReader {
     return new ExistingTopic(
         topic.partitions().size(),
         replicas,
-        own,
+        declarable(own),
         effective,
         isMirror,
         allowed == null || allowed.contains(AclOperation.DELETE));
   }
 
-  /** The iterations of each user's mechanisms. */
-  Map<String, Map<ScramMechanism, Integer>> users()
+  /** A topic's own configs, without those that the cluster manages. */
+  static Map<String, String> declarable(Map<String, String> own) {
+    Map<String, String> configs = new TreeMap<>(own);
+    if (own.containsKey(CommitConfig.DRAINING)) {
+      configs.remove(CommitConfig.SLACK); // it was unset, and stays until the switch is complete
+    }
+    configs.keySet().removeIf(DeclaredTopic::isManagedConfig);
+    return configs;
+  }
+
+  @Override
+  public Map<String, Map<ScramMechanism, Integer>> users()
       throws DeclarationException, InterruptedException {
     Map<String, Map<ScramMechanism, Integer>> users = new TreeMap<>();
     AdminCalls.await(admin.describeUserScramCredentials().all(), "list the users")
@@ -208,12 +215,14 @@ public final class ClusterReader {
     return users;
   }
 
-  Set<AclBinding> acls() throws DeclarationException, InterruptedException {
+  @Override
+  public Set<AclBinding> acls() throws DeclarationException, InterruptedException {
     return new HashSet<>(
         AdminCalls.await(admin.describeAcls(AclBindingFilter.ANY).values(), "list the ACLs"));
   }
 
-  Map<ClientQuotaEntity, Map<String, Double>> quotas()
+  @Override
+  public Map<ClientQuotaEntity, Map<String, Double>> quotas()
       throws DeclarationException, InterruptedException {
     return AdminCalls.await(
         admin.describeClientQuotas(ClientQuotaFilter.all()).entities(), "list the quotas");

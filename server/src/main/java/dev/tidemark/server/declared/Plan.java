@@ -1,22 +1,31 @@
 package dev.tidemark.server.declared;
 
+import dev.tidemark.server.survey.ClusterCalls;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.jspecify.annotations.Nullable;
 
 /** The changes that make a cluster match a file. Calls block. */
 public final class Plan {
-  private static final Duration VISIBLE_TIMEOUT = Duration.ofSeconds(10);
+  /** How long the brokers get to apply the changes. */
+  public static final Duration VISIBLE_TIMEOUT = Duration.ofSeconds(30);
+
   private static final long POLL_MS = 50;
+  private static final int ANY_BROKER = -1;
 
   private final Admin admin;
   private final Declaration file;
@@ -56,13 +65,12 @@ public final class Plan {
       }
     }
     Plan plan = new Plan(admin, file, options);
-    plan.compare();
+    plan.compare(new ClusterReader(admin));
     plan.validate();
     return plan;
   }
 
-  private void compare() throws DeclarationException, InterruptedException {
-    ClusterReader cluster = new ClusterReader(admin);
+  private void compare(ClusterView cluster) throws DeclarationException, InterruptedException {
     if (file.sections().contains(Kind.ACLS)) {
       compareAcls(cluster);
     }
@@ -78,8 +86,7 @@ public final class Plan {
     }
   }
 
-  private void compareAcls(ClusterReader cluster)
-      throws DeclarationException, InterruptedException {
+  private void compareAcls(ClusterView cluster) throws DeclarationException, InterruptedException {
     try {
       sections.add(
           new AclSection(file.acls(), cluster.acls(), options.logins().principal(), difference));
@@ -124,12 +131,35 @@ public final class Plan {
   }
 
   /**
-   * Makes the changes, and waits a moment until the cluster reports them. Nothing is deleted unless
+   * Makes the changes, and waits until some broker reports them. Nothing is deleted unless
    * everything else has succeeded.
    */
   public void apply() throws DeclarationException, InterruptedException {
+    List<Integer> unused = apply(Map.of(ANY_BROKER, new ClusterReader(admin)));
+  }
+
+  /**
+   * Like {@link #apply()}, but waits for each of these brokers that responds, since the next run
+   * may ask any of them.
+   *
+   * @return the ids of those that still lacked a change after {@link #VISIBLE_TIMEOUT}
+   */
+  public List<Integer> apply(ClusterCalls calls, Collection<Node> brokers)
+      throws DeclarationException, InterruptedException {
+    Set<String> topics =
+        difference.changes.stream()
+            .filter(one -> one.kind().section() == Kind.TOPICS)
+            .map(Change::name)
+            .collect(Collectors.toSet());
+    Map<Integer, ClusterView> views = new TreeMap<>();
+    brokers.forEach(broker -> views.put(broker.id(), new BrokerView(calls, broker, topics)));
+    return apply(views);
+  }
+
+  private List<Integer> apply(Map<Integer, ClusterView> views)
+      throws DeclarationException, InterruptedException {
     if (difference.changes.isEmpty()) {
-      return;
+      return List.of();
     }
     String outcome =
         "Some changes may have been made. Remove the cause, and run this again for the rest.";
@@ -148,11 +178,12 @@ public final class Plan {
         sections.get(i).delete(admin, problems);
         problems.throwIfAny(outcome);
       }
-      awaitVisible();
+      List<Integer> lagging = awaitVisible(views);
       if (users != null) {
         users.putOwnPassword(admin, problems);
         problems.throwIfAny(outcome);
       }
+      return lagging;
     } catch (DeclarationException e) {
       throw e.getCause() == null
           ? e
@@ -160,26 +191,45 @@ public final class Plan {
     }
   }
 
-  /** Brokers apply a change shortly after the controller, and the next command may ask them. */
-  private void awaitVisible() throws InterruptedException {
+  /** Brokers apply a change after the controller. Returns the keys of the views that still lag. */
+  private List<Integer> awaitVisible(Map<Integer, ClusterView> views) throws InterruptedException {
     Optional<String> ownUser = options.logins().ownUser();
-    Set<String> made = new HashSet<>();
-    difference.changes.stream()
-        .filter(one -> one.kind() != Kind.USERS || !ownUser.equals(Optional.of(one.name())))
-        .forEach(one -> made.add(one.text()));
+    List<Change> made =
+        difference.changes.stream()
+            .filter(one -> one.kind() != Kind.USERS || !ownUser.equals(Optional.of(one.name())))
+            .toList();
+    Map<Integer, ClusterView> lagging = new TreeMap<>(views);
     long startNs = System.nanoTime();
-    while (System.nanoTime() - startNs < VISIBLE_TIMEOUT.toNanos()) {
-      Plan again =
-          new Plan(admin, file, new Options(options.pruned(), false, Map.of(), Logins.NONE));
-      try {
-        again.compare();
-      } catch (DeclarationException e) {
-        return; // the changes are made, and may have taken this user's right to look
+    while (true) {
+      for (var view : views.entrySet()) {
+        if (lagging.containsKey(view.getKey()) && !lacksAny(view.getValue(), made)) {
+          lagging.remove(view.getKey());
+        }
       }
-      if (again.difference.changes.stream().noneMatch(one -> made.contains(one.text()))) {
-        return;
+      boolean isVisible = lagging.isEmpty() && (users == null || !users.rejectsLastPassword());
+      if (isVisible || System.nanoTime() - startNs > VISIBLE_TIMEOUT.toNanos()) {
+        return List.copyOf(lagging.keySet());
       }
       Thread.sleep(POLL_MS);
     }
+  }
+
+  private boolean lacksAny(ClusterView view, List<Change> made) throws InterruptedException {
+    Declaration changed = file;
+    for (Kind section : file.sections()) {
+      if (made.stream().noneMatch(one -> one.kind().section() == section)) {
+        changed = changed.without(section);
+      }
+    }
+    Plan again =
+        new Plan(admin, changed, new Options(options.pruned(), false, Map.of(), Logins.NONE));
+    try {
+      again.compare(view);
+    } catch (DeclarationException e) {
+      // The changes are made. They may have taken this user's right to look, and a broker that is
+      // down misleads no later run.
+      return false;
+    }
+    return !Collections.disjoint(new HashSet<>(made), again.difference.changes);
   }
 }

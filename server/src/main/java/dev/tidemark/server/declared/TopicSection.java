@@ -34,7 +34,7 @@ final class TopicSection implements Section {
   private final Map<ConfigResource, Collection<AlterConfigOp>> configured = new LinkedHashMap<>();
   private final List<String> deleted = new ArrayList<>();
 
-  TopicSection(Map<String, DeclaredTopic> declared, ClusterReader cluster, Difference difference)
+  TopicSection(Map<String, DeclaredTopic> declared, ClusterView cluster, Difference difference)
       throws DeclarationException, InterruptedException {
     this.difference = difference;
     Set<String> names = cluster.topicNames();

@@ -1,5 +1,7 @@
 package dev.tidemark.server.declared;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.tidemark.server.declared.Change.Action;
 import dev.tidemark.server.diagnosis.Phrases;
 import java.io.IOException;
@@ -181,6 +183,26 @@ final class UserSection implements Section {
   public void delete(Admin admin, Problems problems)
       throws DeclarationException, InterruptedException {
     send(admin, deleted, UserScramCredentialDeletion::mechanism, problems);
+  }
+
+  /**
+   * Whether the broker at which passwords are compared still rejects the last one that was set. No
+   * listing shows a changed password, and a broker applies them in order.
+   */
+  boolean rejectsLastPassword() {
+    Optional<ScramMechanism> mechanism = options.logins().mechanism();
+    Optional<UserScramCredentialUpsertion> last =
+        set.stream()
+            .filter(one -> !isOwn(one.user()))
+            .filter(one -> mechanism.equals(Optional.of(one.credentialInfo().mechanism())))
+            .filter(one -> deleted.stream().noneMatch(gone -> gone.user().equals(one.user())))
+            .reduce((earlier, later) -> later);
+    try {
+      return last.isPresent()
+          && options.logins().rejects(last.get().user(), new String(last.get().password(), UTF_8));
+    } catch (IOException e) {
+      return false; // the next run reports that it cannot compare
+    }
   }
 
   /** Comes last, since the admin client cannot open another connection afterward. */
