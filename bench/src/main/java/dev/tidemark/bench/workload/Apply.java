@@ -3,9 +3,9 @@ package dev.tidemark.bench.workload;
 import dev.tidemark.bench.rig.Cluster;
 import dev.tidemark.bench.rig.ClusterSpec;
 import dev.tidemark.bench.rig.Tidemark;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.IntStream;
 
 /** How long {@code tidemark apply} takes for a large file. The same command changes Kafka. */
@@ -39,10 +39,14 @@ final class Apply extends Workload {
       try (Cluster cluster = trial.newCluster(ClusterSpec.THREE_NODES.with(Acls.AUTHORIZER))) {
         cluster.start();
         String server = "127.0.0.1:" + cluster.node(1).clientPort();
-        for (String figure : List.of("First run, s", "Second run, which changes nothing, s")) {
-          long startNs = System.nanoTime();
-          trial.rig.run(launcher, "apply", file.toString(), "--bootstrap-server", server);
-          trial.record(figure, Trial.secondsSince(startNs));
+        long startNs = System.nanoTime();
+        trial.rig.run(launcher, "apply", file.toString(), "-b", server);
+        trial.record("First run, s", Trial.secondsSince(startNs));
+        startNs = System.nanoTime();
+        String second = trial.rig.run(launcher, "apply", file.toString(), "-b", server);
+        trial.record("Second run, which changes nothing, s", Trial.secondsSince(startNs));
+        if (!second.contains("There is nothing to change.")) {
+          throw new IOException("The second run made changes: " + second.lines().limit(3).toList());
         }
       }
     }

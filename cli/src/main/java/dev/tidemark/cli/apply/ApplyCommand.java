@@ -140,8 +140,8 @@ public final class ApplyCommand extends AdminCommand {
       throws CommandException, DeclarationException, InterruptedException {
     for (int id : plan.apply(bootstrap.calls(), await(admin.describeCluster().nodes()))) {
       System.err.printf(
-          "Warning: broker %d still lacks some of the changes after %d s, so another run may find them again; see 'tidemark doctor'.%n",
-          id, Plan.VISIBLE_TIMEOUT.toSeconds());
+          "Warning: broker %d still lacks some of the changes, and got none for %d s, so another run may find them again; see 'tidemark doctor'.%n",
+          id, Plan.PROGRESS_TIMEOUT.toSeconds());
     }
   }
 }

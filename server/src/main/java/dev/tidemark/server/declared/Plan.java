@@ -4,9 +4,7 @@ import dev.tidemark.server.survey.ClusterCalls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,10 +19,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The changes that make a cluster match a file. Calls block. */
 public final class Plan {
-  /** How long the brokers get to apply the changes. */
-  public static final Duration VISIBLE_TIMEOUT = Duration.ofSeconds(30);
+  /**
+   * How long to wait while no further change arrives at a broker. A Kafka broker shows none while
+   * it creates the logs of earlier ones, which can take a minute for some thousand partitions.
+   */
+  public static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(90);
 
-  private static final long POLL_MS = 50;
+  private static final long MIN_POLL_MS = 20;
+  private static final long MAX_POLL_MS = 500;
   private static final int ANY_BROKER = -1;
 
   private final Admin admin;
@@ -142,7 +144,7 @@ public final class Plan {
    * Like {@link #apply()}, but waits for each of these brokers that responds, since the next run
    * may ask any of them.
    *
-   * @return the ids of those that still lacked a change after {@link #VISIBLE_TIMEOUT}
+   * @return the ids of those that still lacked a change after {@link #PROGRESS_TIMEOUT}
    */
   public List<Integer> apply(ClusterCalls calls, Collection<Node> brokers)
       throws DeclarationException, InterruptedException {
@@ -194,27 +196,35 @@ public final class Plan {
   /** Brokers apply a change after the controller. Returns the keys of the views that still lag. */
   private List<Integer> awaitVisible(Map<Integer, ClusterView> views) throws InterruptedException {
     Optional<String> ownUser = options.logins().ownUser();
-    List<Change> made =
+    Set<Change> made =
         difference.changes.stream()
             .filter(one -> one.kind() != Kind.USERS || !ownUser.equals(Optional.of(one.name())))
-            .toList();
+            .collect(Collectors.toSet());
     Map<Integer, ClusterView> lagging = new TreeMap<>(views);
-    long startNs = System.nanoTime();
-    while (true) {
-      for (var view : views.entrySet()) {
-        if (lagging.containsKey(view.getKey()) && !lacksAny(view.getValue(), made)) {
-          lagging.remove(view.getKey());
+    long fewestMissing = Long.MAX_VALUE;
+    long progressNs = 0;
+    for (long pauseMs = MIN_POLL_MS; ; pauseMs = Math.min(2 * pauseMs, MAX_POLL_MS)) {
+      long missing = 0;
+      for (var view = lagging.values().iterator(); view.hasNext(); ) {
+        long own = countMissing(view.next(), made);
+        missing += own;
+        if (own == 0) {
+          view.remove();
         }
       }
+      if (missing < fewestMissing) {
+        fewestMissing = missing;
+        progressNs = System.nanoTime();
+      }
       boolean isVisible = lagging.isEmpty() && (users == null || !users.rejectsLastPassword());
-      if (isVisible || System.nanoTime() - startNs > VISIBLE_TIMEOUT.toNanos()) {
+      if (isVisible || System.nanoTime() - progressNs > PROGRESS_TIMEOUT.toNanos()) {
         return List.copyOf(lagging.keySet());
       }
-      Thread.sleep(POLL_MS);
+      Thread.sleep(pauseMs);
     }
   }
 
-  private boolean lacksAny(ClusterView view, List<Change> made) throws InterruptedException {
+  private long countMissing(ClusterView view, Set<Change> made) throws InterruptedException {
     Declaration changed = file;
     for (Kind section : file.sections()) {
       if (made.stream().noneMatch(one -> one.kind().section() == section)) {
@@ -228,8 +238,8 @@ public final class Plan {
     } catch (DeclarationException e) {
       // The changes are made. They may have taken this user's right to look, and a broker that is
       // down misleads no later run.
-      return false;
+      return 0;
     }
-    return !Collections.disjoint(new HashSet<>(made), again.difference.changes);
+    return again.difference.changes.stream().filter(made::contains).count();
   }
 }
