@@ -15,12 +15,14 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.jspecify.annotations.Nullable;
 
 /** Kafka's Java clients with their defaults, for workloads that need retries or transactions. */
 public record JavaClients(Map<String, Object> config) {
@@ -51,10 +53,29 @@ public record JavaClients(Map<String, Object> config) {
    */
   public Writes writeSteadily(Topic topic, int recordsPerSecond, Callable<?> meanwhile)
       throws Exception {
+    return with("linger.ms", 0).write(topic, recordsPerSecond, index -> null, meanwhile);
+  }
+
+  /**
+   * Like {@link #writeSteadily}, but with the default {@code linger.ms}, and to the partitions in
+   * turn. The producer would stay with one, and miss a pause of the others.
+   */
+  public Writes writeToAll(Topic topic, int recordsPerSecond, Callable<?> meanwhile)
+      throws Exception {
+    int partitions = topic.partitions().size();
+    return write(topic, recordsPerSecond, index -> index % partitions, meanwhile);
+  }
+
+  private Writes write(
+      Topic topic,
+      int recordsPerSecond,
+      IntFunction<@Nullable Integer> partitionOfIndex,
+      Callable<?> meanwhile)
+      throws Exception {
     List<Double> latenciesMs = Collections.synchronizedList(new ArrayList<>());
     AtomicLong longestPauseNs = new AtomicLong();
     AtomicReference<Exception> failure = new AtomicReference<>();
-    try (var producer = with("linger.ms", 0).producer()) {
+    try (var producer = producer()) {
       producer.send(new ProducerRecord<>(topic.name(), new byte[0])).get(); // connects
       long startNs = System.nanoTime();
       AtomicLong lastAckNs = new AtomicLong(startNs);
@@ -64,7 +85,11 @@ public record JavaClients(Map<String, Object> config) {
         Tasks.parkUntil(dueNs);
         var unused =
             producer.send(
-                new ProducerRecord<>(topic.name(), ByteBuffer.allocate(100).putInt(i).array()),
+                new ProducerRecord<>(
+                    topic.name(),
+                    partitionOfIndex.apply(i),
+                    null,
+                    ByteBuffer.allocate(100).putInt(i).array()),
                 (metadata, error) -> {
                   long nowNs = System.nanoTime();
                   failure.compareAndSet(null, error);

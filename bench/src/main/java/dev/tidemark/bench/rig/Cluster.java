@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
+import java.net.ConnectException;
+import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
 import java.net.URL;
@@ -218,6 +220,19 @@ public final class Cluster implements AutoCloseable {
           .filter(line -> line.startsWith(name))
           .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
           .sum();
+    }
+  }
+
+  /** Whether a running Tidemark node passes a probe. Needs its HTTP listener. */
+  public boolean passes(int id, String path) throws IOException {
+    URL url = URI.create("http://" + node(id).address(node(id).httpPort()) + path).toURL();
+    var connection = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
+    try {
+      return connection.getResponseCode() == HttpURLConnection.HTTP_OK;
+    } catch (ConnectException e) {
+      return false; // it does not listen yet
+    } finally {
+      connection.disconnect();
     }
   }
 

@@ -39,6 +39,7 @@ public final class Catalog {
           new ControllerKill(),
           new SlowMetadata(),
           new NetworkCuts(),
+          new RollingRestart(),
           new Startup("startup-single", ONE),
           new Throughput("throughput-single", ONE, WriteLoad.UNBATCHED, WriteLoad.BATCHED),
           new Throughput("batches-single", ONE, WriteLoad.SMALL, WriteLoad.LZ4, WriteLoad.GZIP),
