@@ -122,6 +122,13 @@ class ReleaseTest(unittest.TestCase):
             self.await_settled()
         return output
 
+    def uninstall(self) -> None:
+        """Also deletes the volumes."""
+        self.sh(f"""
+            helm uninstall tidemark --wait
+            kubectl wait --for=delete pods {PODS} --timeout 2m
+            kubectl delete pvc {PODS}""")
+
     def get(self, what: str) -> dict[str, Any]:
         return json.loads(self.sh(f"kubectl get {what} -o json"))
 

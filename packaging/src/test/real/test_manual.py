@@ -8,7 +8,7 @@ import yaml
 from confluent_kafka.admin import AdminClient, NewTopic
 from manual import CHECKOUT, await_condition
 from real.load import Load
-from real.release import CHART, NODE_IP, PODS, PREVIOUS_CHART, ReleaseTest, section
+from real.release import CHART, NODE_IP, PREVIOUS_CHART, ReleaseTest, section
 
 BACKUP_CLAIM = """{"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "tidemark-backups"},
   "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}}"""
@@ -135,12 +135,9 @@ class ManualTest(ReleaseTest):
         )
 
     def back_up_and_restore(self, load: Load) -> None:
-        self.sh(section("Backups")[0])
+        self.sh(section("Backups")[1])
         self.assertIn("The last complete backup is", self.tidemark("doctor || :"))
-        self.sh(f"""
-            helm uninstall tidemark --wait
-            kubectl wait --for=delete pods {PODS} --timeout 2m
-            kubectl delete pvc {PODS}""")
+        self.uninstall()
 
         self.assertIn("Restored orders", self.sh(section("A restore")[0]))
         self.sh(self.upgrade_with_file)

@@ -1,12 +1,35 @@
 """Follows the runbooks in pods, with the commands that the manual and the nodes print."""
 
 import re
-import shlex
+from contextlib import closing
 
-from confluent_kafka import Producer
+import yaml
+from confluent_kafka import Consumer, KafkaError, Producer, TopicPartition
 from manual import await_condition
 from real.load import Load
-from real.release import CHART, ReleaseTest, section
+from real.neighbors import (
+    KAFKA,
+    S3_KEYS,
+    S3_URL,
+    bucket,
+    kafka,
+    kafka_client,
+    kafka_properties,
+)
+from real.release import ReleaseTest, section
+
+KAFKA_ADMIN = "/etc/tidemark/links/kafka-admin.properties"
+
+# An application's topic and ACLs, and those that docs/migrate.md gives the link.
+AT_KAFKA = """
+topics:
+  orders: { partitions: 6 }
+acls:
+  - { principal: "User:shop", topic: orders, operations: [read, write] }
+  - { principal: "User:shop", group: shop, operations: [read] }
+  - { principal: "User:link", topic: "*", operations: [read, describe-configs] }
+  - { principal: "User:link", group: "*", operations: [describe] }
+"""
 
 
 class RepairsTest(ReleaseTest):
@@ -74,37 +97,62 @@ class RepairsTest(ReleaseTest):
         load.verify()
         self.start_load().finish()
 
-    def test_a_link_moves_another_cluster_in(self) -> None:
-        self.sh(
-            f"helm install kafka {CHART} --set trial=true,fullnameOverride=kafka,resources.requests.cpu=200m --wait"
-        )
-        source = {"bootstrap.servers": f"kafka.{self.namespace}.svc.cluster.local:9092"}
-        self.sh(
-            "kubectl exec kafka-0 -c tidemark -- tidemark topic create orders --partitions 6"
-        )
-        load = Load(source)
-        self.addCleanup(load.stop)
-        for name in ("kafka", "kafka-admin"):
-            (self.work / f"{name}.properties").write_text(
-                "bootstrap.servers=kafka:9092\n"
-            )
+    def test_a_link_moves_an_apache_kafka_in(self) -> None:
+        self.enterContext(kafka(self.work / "kafka"))
+        for name, user in (("kafka", "link"), ("kafka-admin", "admin")):
+            (self.work / f"{name}.properties").write_text(kafka_properties(user))
         self.use_tls()
         prepare, copy = section("Moving from Kafka")
-
         self.sh(prepare)
+        self.sh(f"""
+            kubectl exec -i tidemark-0 -c tidemark -- tidemark apply - --command-config {KAFKA_ADMIN} -b {KAFKA} <<< '{AT_KAFKA}'""")
+        load = Load(kafka_client("shop"))
+        self.addCleanup(load.stop)
+        position = TopicPartition("orders", 0, 1)
+        with closing(Consumer(kafka_client("shop") | {"group.id": "shop"})) as group:
+            group.commit(offsets=[position], asynchronous=False)
+
         self.sh(copy)
         load.finish()
-        self.tidemark(
-            shlex.join(
-                [
-                    "link",
-                    "promote",
-                    "kafka",
-                    "--source-command-config",
-                    "/etc/tidemark/links/kafka-admin.properties",
-                ]
-            )
-        )
+        self.tidemark(f"link promote kafka --source-command-config {KAFKA_ADMIN}")
 
         load.verify(self.client)
+        with closing(Consumer(self.client | {"group.id": "shop"})) as group:
+            self.assertEqual(group.committed([position], 60)[0].offset, 1)
+        errors: list[KafkaError] = []
+        late = Producer(kafka_client("shop"))
+        late.produce("orders", b"late", on_delivery=lambda one, _: errors.append(one))
+        late.flush(60)
+        self.assertEqual(errors, [KafkaError.TOPIC_AUTHORIZATION_FAILED])
         self.start_load().finish()
+        self.step("move from Kafka")
+
+    def test_a_scheduled_backup_to_a_bucket_is_restored(self) -> None:
+        self.enterContext(bucket(self.work / "bucket", "my-backups"))
+        self.use_tls()
+        for name, value in S3_KEYS.items():
+            (self.work / name).write_text(value + "\n")
+        self.sh(section("Backups")[0])
+        backup = yaml.safe_load((self.work / "values.yaml").read_text())["backup"]
+        backup["env"] += [
+            {"name": "AWS_ENDPOINT_URL", "value": S3_URL},
+            {"name": "AWS_EC2_METADATA_DISABLED", "value": "true"},
+        ]
+        self.set(backup=backup | {"schedule": "0 0 1 7 *"})
+        load = self.install_under_load()
+        load.finish()
+
+        self.upgrade("--set 'backup.schedule=* * * * *'")
+        await_condition(
+            "a scheduled backup",
+            lambda: (
+                "lastSuccessfulTime" in self.get("cronjob tidemark-backup")["status"]
+            ),
+        )
+        self.step("back up to a bucket")
+        self.uninstall()
+
+        restore = section("A restore")[0].replace("/backups/main", backup["to"])
+        self.assertIn("Restored orders", self.sh(restore))
+        load.verify()
+        self.step("restore from it")
