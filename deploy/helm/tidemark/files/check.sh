@@ -34,6 +34,15 @@ if [ "$(protocol "$old")" != "$(protocol "$new")" ] && runs; then
     "Run 'kubectl -n $NAMESPACE delete statefulset $NAME --cascade=foreground', and upgrade again"
 fi
 
+# Only a subject that has worked is protected, since keytool spells unusual ones in its own way.
+if [ -f /etc/tidemark/tls/tls.crt ] && ! grep -q -e principal.mapping.rules -e principal.builder.class "$new"; then
+  subject=$(keytool -J-Duser.language=en -printcert -file /etc/tidemark/tls/tls.crt | sed -n 's/^Owner: //p' | head -n 1 | sed 's/, /,/g')
+  is_super_user() { value super.users "$1" | tr ';' '\n' | grep -qxF "User:$subject"; }
+  if is_super_user "$old" && ! is_super_user "$new"; then
+    fail "the pods' certificate would no longer be a super user, and they would reject each other, so nothing was changed; set tls.subject to $subject"
+  fi
+fi
+
 # The configs name only the controllers that have a pod.
 before=$(value controller.quorum.bootstrap.servers "$old" | tr , '\n' | wc -l)
 if [ "$CONTROLLERS" -lt "$before" ] && [ "$CONTROLLERS" -lt "$REPLICAS" ]; then

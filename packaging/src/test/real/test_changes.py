@@ -72,6 +72,11 @@ class ChangesTest(ReleaseTest):
         load.verify(self.client)
         self.step("turn on TLS")
 
+        self.assertIn(
+            "set tls.subject to CN=tidemark",
+            self.upgrade("--set tls.subject=CN=kafka", fails=True),
+        )
+
     def keep_a_typo_in_one_pod(self) -> None:
         self.sh(
             f'helm upgrade tidemark {CHART} -f values.yaml --no-hooks --set-json \'config={{"log.retention.hours":"7d"}}\''
