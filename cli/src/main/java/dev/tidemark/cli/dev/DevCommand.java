@@ -102,6 +102,6 @@ public final class DevCommand implements Callable<Integer> {
             secure,
             follow,
             apply,
-            overrides.values()));
+            overrides.overrides()));
   }
 }

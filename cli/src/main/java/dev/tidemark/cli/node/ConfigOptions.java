@@ -1,19 +1,19 @@
 package dev.tidemark.cli.node;
 
 import java.util.Map;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options that locate a node's configs. */
-public final class ConfigOptions {
+/**
+ * The options that locate a node's configs. {@code backup} and {@code restore} take them as an
+ * argument group, in which picocli allows no mixin.
+ */
+public final class ConfigOptions extends OverrideOption {
   @Option(
       names = "--config",
       required = true,
       paramLabel = "FILE",
       description = "The node's config file (server.properties), with Kafka's keys.")
   String config = "";
-
-  @Mixin OverrideOption overrides = new OverrideOption();
 
   @Option(
       names = "--env",
@@ -22,6 +22,6 @@ public final class ConfigOptions {
   boolean env;
 
   public ServerOptions toServerOptions() {
-    return new ServerOptions(config, overrides.values(), env ? System.getenv() : Map.of());
+    return new ServerOptions(config, overrides(), env ? System.getenv() : Map.of());
   }
 }

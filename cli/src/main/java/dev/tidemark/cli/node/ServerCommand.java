@@ -68,7 +68,7 @@ public final class ServerCommand implements Callable<Integer> {
 
   private void override(ConfigDefinition<?> config, @Nullable String value) {
     if (value != null) {
-      options.overrides.values().put(config.name(), value);
+      options.overrides().put(config.name(), value);
     }
   }
 }
