@@ -72,6 +72,10 @@ class HttpAuthorizationTest {
           new Expected("GET /dashboard/api/moves", CLUSTER_VIEW, 200),
           new Expected("GET /dashboard/api/change", LOGIN, 200),
           new Expected("GET /dashboard/api/session", LOGIN, 200),
+          // The registry is off here. SchemaConsoleIT has what these show.
+          new Expected("GET /dashboard/api/subjects", LOGIN, 404),
+          new Expected("GET /dashboard/api/subject", LOGIN, 400),
+          new Expected("GET /dashboard/api/schema-usage", LOGIN, 400),
           // These are off by default. ConsoleChangesIT has their further permissions.
           new Expected("POST /dashboard/api/change/produce", LOGIN, 403),
           new Expected("POST /dashboard/api/change/create-topic", LOGIN, 403),

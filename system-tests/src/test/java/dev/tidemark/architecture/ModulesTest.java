@@ -51,7 +51,7 @@ class ModulesTest {
       diagnosis: call contract http metrics survey
       declared:  call diagnosis survey
       records:   call http
-      dashboard: call contract http records survey
+      dashboard: call contract http records registry survey
       join:      . call fs
       node:      . call config dashboard diagnosis fs http join link metrics net records sasl tls
       """;

@@ -189,14 +189,15 @@ final class GeneratedHttpRun {
     if (!documented.isEmpty() && !GENERAL_STATUSES.contains(status)) {
       assertThat(documented).as(what).contains("" + status);
     }
-    // This node has no development controls, groups, links or lost tails, so those handlers only
+    // This node has no development controls, groups, links, schemas or lost tails, so those
+    // handlers only
     // reject.
     boolean onlyRejects =
         request
             .operation()
             .path()
             .matches(
-                "/dashboard/api/(dev/.*|group|link|lost-records|change/(reset-offsets|replay))");
+                "/dashboard/api/(dev/.*|group|link|subjects?|schema-usage|lost-records|change/(reset-offsets|replay))");
     // The generator knows only the bodies that the document describes.
     boolean needsOtherBody = request.operation().path().equals("/dashboard/api/change/produce");
     if (status < 400

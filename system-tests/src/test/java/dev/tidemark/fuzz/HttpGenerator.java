@@ -86,6 +86,8 @@ final class HttpGenerator {
    */
   private static final Map<String, Map<String, String>> REQUIRED =
       Map.ofEntries(
+          Map.entry("/dashboard/api/subject", Map.of("name", "a-value")),
+          Map.entry("/dashboard/api/schema-usage", Map.of("id", "1")),
           Map.entry("/dashboard/api/change/create-topic", Map.of("topic", "previewed")),
           Map.entry(
               "/dashboard/api/change/topic-config", Map.of("topic", "a", "key", "retention.ms")),

@@ -11,10 +11,8 @@ import dev.tidemark.testing.Await;
 import dev.tidemark.testing.Http;
 import java.io.IOException;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -47,19 +45,17 @@ class RecordBrowserIT {
   private static final long START_MS = System.currentTimeMillis() - 3_600_000;
 
   @TempDir static Path directory;
+  private static ConsoleCluster cluster;
   private static LocalNodes nodes;
   private static Admin admin;
 
   @BeforeAll
   static void start() throws Exception {
-    nodes = new LocalNodes(directory, 1).secured();
-    for (int id = 1; id <= 3; id++) {
-      nodes.config(id).put("tidemark.http.listener", "127.0.0.1:0");
-      nodes.config(id).put("tidemark.http.console.changes.enable", "true");
-      nodes.config(id).put("transaction.state.log.num.partitions", "1");
-      nodes.config(id).put("log.cleaner.backoff.ms", "100");
-    }
-    nodes.start(1, 2, 3);
+    cluster =
+        ConsoleCluster.start(
+            directory,
+            Map.of("transaction.state.log.num.partitions", "1", "log.cleaner.backoff.ms", "100"));
+    nodes = cluster.nodes();
     admin = Admin.create(client(Map.of()));
     create(new NewTopic("orders", 6, (short) 3));
     create(new NewTopic("payments", 1, (short) 3));
@@ -132,35 +128,12 @@ class RecordBrowserIT {
     }
   }
 
-  private static String url() {
-    return "http://127.0.0.1:" + nodes.node(1).httpPort() + "/dashboard/";
-  }
-
-  private static String password(String user) throws IOException {
-    return Files.readString(directory.resolve("security/" + user + ".password")).strip();
-  }
-
-  private static HttpResponse<String> request(String method, String user, String path, String body)
-      throws Exception {
-    String login =
-        Base64.getEncoder().encodeToString((user + ":" + password(user)).getBytes(UTF_8));
-    return Http.send(
-        method,
-        url() + "api/" + path,
-        body.getBytes(UTF_8),
-        "Authorization",
-        "Basic " + login,
-        "Tidemark-Console",
-        "true");
-  }
-
   private static HttpResponse<String> post(String user, String path, String body) throws Exception {
-    return request("POST", user, path, body);
+    return cluster.api("POST", user, path, body);
   }
 
   private static void browse(String user, String part) throws Exception {
-    Browser.require();
-    Browser.run("records.cjs", url(), user, password(user), part);
+    cluster.browse("records.cjs", user, part);
   }
 
   /** Steps a cursor from one end of a topic to the other. */
@@ -349,13 +322,14 @@ class RecordBrowserIT {
     browse("alice", "restricted");
     for (String page : List.of("topic?name=", "topic-partitions?name=", "group?id=")) {
       String existing = page.startsWith("group") ? "payroll" : "payments";
-      assertThat(request("GET", "alice", page + existing, "").body().replace(existing, "absent"))
+      assertThat(
+              cluster.api("GET", "alice", page + existing, "").body().replace(existing, "absent"))
           .contains("AUTHORIZATION_FAILED")
-          .isEqualTo(request("GET", "alice", page + "absent", "").body());
+          .isEqualTo(cluster.api("GET", "alice", page + "absent", "").body());
     }
-    assertThat(request("GET", "alice", "topics?filter=pay", "").body())
+    assertThat(cluster.api("GET", "alice", "topics?filter=pay", "").body())
         .contains("\"total\":0", "\"partitions\":0");
-    assertThat(request("GET", "alice", "groups", "").body())
+    assertThat(cluster.api("GET", "alice", "groups", "").body())
         .contains("billing")
         .doesNotContain("pay");
   }
@@ -363,7 +337,12 @@ class RecordBrowserIT {
   @Test
   void aCanceledLoginShowsASentence() throws Exception {
     var response =
-        Http.send("GET", url(), new byte[0], "Accept", "text/html,application/xhtml+xml,*/*");
+        Http.send(
+            "GET",
+            cluster.origin() + "/dashboard/",
+            new byte[0],
+            "Accept",
+            "text/html,application/xhtml+xml,*/*");
     assertThat(response.body()).startsWith("This node requires authentication.");
     assertThat(response.headers().firstValue("WWW-Authenticate")).isPresent();
   }

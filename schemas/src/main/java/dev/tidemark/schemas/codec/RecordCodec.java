@@ -42,6 +42,11 @@ public final class RecordCodec {
     public void writeFields(JsonGenerator json, String name) throws IOException {
       json.writeFieldName(name + "Json");
       json.writeRawValue(content.json());
+      writeSchema(json, name);
+    }
+
+    /** Writes only {@code NAMESchema}. */
+    public void writeSchema(JsonGenerator json, String name) throws IOException {
       json.writeObjectFieldStart(name + "Schema");
       if (schemaId instanceof Integer id) {
         json.writeNumberField("id", id);

@@ -3,13 +3,13 @@ package dev.tidemark.server.dashboard;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.tidemark.server.dashboard.BrokerCalls.Peer;
 import dev.tidemark.server.http.Parameters;
+import dev.tidemark.server.records.SchemaDecoding;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -44,6 +44,7 @@ final class CursorStep {
    *
    * @param partitionCount that of the topic, also if the cursor is over one partition
    * @param isCut whether the time ran out before every partition had been looked at
+   * @param registryOutage why some records were not decoded, and so were searched as bytes
    */
   record Result(
       String topicId,
@@ -51,7 +52,8 @@ final class CursorStep {
       List<ObjectNode> records,
       List<Range> ranges,
       List<Failure> failures,
-      boolean isCut) {}
+      boolean isCut,
+      @Nullable String registryOutage) {}
 
   /** The step has covered the offsets between {@code from} and {@code to}. */
   record Range(int partition, long logStartOffset, long highWatermark, long from, long to) {
@@ -74,11 +76,12 @@ final class CursorStep {
   private final Map<Integer, String> failedLeaders = new HashMap<>();
 
   private boolean isCut;
+  private @Nullable SchemaDecoding decoding;
 
   CursorStep(PageRoutes.Request in) {
     this.in = in;
     this.topic = in.parameters().topic();
-    this.search = in.parameters().text("search", "").toLowerCase(Locale.ROOT);
+    this.search = ShownRecord.searchable(in.parameters().text("search", ""));
     this.isBackward = in.parameters().choice("direction", "older", "newer").equals("older");
     this.maxRecords = in.parameters().number("max-records", 1, MAX_RECORDS, DEFAULT_RECORDS);
     this.merge = new RecordMerge(maxRecords, isBackward);
@@ -93,6 +96,7 @@ final class CursorStep {
                 .partitionsOf(topic)
                 .filter(one -> only < 0 || one.partition() == only)
                 .collect(Collectors.toSet()));
+    decoding = in.decoding(); // not sooner, since its time for fetching schemas runs from now
     List<Range> covered =
         scanAll(ahead).stream()
             .map(one -> one.endingAt(merge.resumeOffset(one.partition(), one.to())))
@@ -104,7 +108,8 @@ final class CursorStep {
         merge.records().stream().map(ShownRecord::json).toList(),
         covered,
         List.copyOf(failures.values()),
-        isCut);
+        isCut,
+        decoding == null ? null : decoding.outage());
   }
 
   /** Returns the range from each partition's position to the end in the step's direction. */
@@ -188,7 +193,8 @@ final class CursorStep {
             range.from(),
             range.to(),
             search.isEmpty() ? maxRecords + 1 : SEARCH_SLICE_OFFSETS,
-            search.isEmpty() ? MIN_FETCH_BYTES : searchBytes);
+            search.isEmpty() ? MIN_FETCH_BYTES : searchBytes,
+            decoding);
     int leaderId = in.layout().leader(partition);
     if (failedLeaders.containsKey(leaderId)) {
       fail(partition, failedLeaders.get(leaderId));

@@ -13,6 +13,7 @@ import dev.tidemark.server.http.Parameters;
 import dev.tidemark.server.http.Route;
 import dev.tidemark.server.http.RouteRule;
 import dev.tidemark.server.http.Viewer;
+import dev.tidemark.server.records.RecordSchemas;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.io.InputStream;
@@ -45,8 +46,9 @@ public final class DashboardRoutes {
    * @param user null if nobody logs in
    * @param cluster whether the user may see the pages about the cluster
    * @param changes whether the forms are on
+   * @param schemas whether this broker has a schema registry
    */
-  record Session(@Nullable String user, boolean cluster, boolean changes) {}
+  record Session(@Nullable String user, boolean cluster, boolean changes, boolean schemas) {}
 
   private final ClusterOverview overview;
   private final PageRoutes pages;
@@ -61,6 +63,7 @@ public final class DashboardRoutes {
    */
   public DashboardRoutes(
       LocalBroker local,
+      RecordSchemas schemas,
       Executor worker,
       Executor pageWorkers,
       Executor changeWorker,
@@ -68,7 +71,8 @@ public final class DashboardRoutes {
       Supplier<Optional<DevControls>> controls) {
     LayoutCache layouts = new LayoutCache(local);
     this.overview = new ClusterOverview(local, new BrokerPoller(local, callers), layouts);
-    this.pages = new PageRoutes(local, layouts, new ConcurrentHashMap<>(), pageWorkers, callers);
+    this.pages =
+        new PageRoutes(local, schemas, layouts, new ConcurrentHashMap<>(), pageWorkers, callers);
     this.changes =
         new ChangeRoutes(
             pages,
@@ -157,7 +161,8 @@ public final class DashboardRoutes {
                 new Session(
                     user.equals(KafkaPrincipal.ANONYMOUS) ? null : user.getName(),
                     new Viewer(pages.local(), call).mayDescribeCluster(),
-                    changes.isEnabled(call))),
+                    changes.isEnabled(call),
+                    pages.schemas().registry().isOn())),
         pages.workers());
   }
 

@@ -18,8 +18,12 @@ final class JsonReply {
   private JsonReply() {}
 
   static JsonNode parse(HttpReply reply) {
+    return parse(reply.body());
+  }
+
+  static JsonNode parse(byte[] json) {
     try {
-      return MAPPER.readTree(reply.body());
+      return MAPPER.readTree(json);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -5,6 +5,7 @@ import dev.tidemark.server.dashboard.BrokerCalls.Peer;
 import dev.tidemark.server.http.HttpException;
 import dev.tidemark.server.http.HttpReply;
 import dev.tidemark.server.records.FetchedRecords;
+import dev.tidemark.server.records.SchemaDecoding;
 import dev.tidemark.server.survey.LostTailCalls;
 import dev.tidemark.server.survey.LostTailId;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -16,6 +17,7 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.jspecify.annotations.Nullable;
 
 /** The list of lost tails, and the records that a broker has kept of one. */
 record LostTailPages(ClusterLayout layout, BrokerCalls calls) {
@@ -65,7 +67,12 @@ record LostTailPages(ClusterLayout layout, BrokerCalls calls) {
   }
 
   HttpReply records(
-      int brokerId, TopicPartition partition, String name, long offset, int maxRecords) {
+      int brokerId,
+      TopicPartition partition,
+      String name,
+      long offset,
+      int maxRecords,
+      @Nullable SchemaDecoding decoding) {
     if (!NAME.matcher(name).matches()) {
       throw HttpException.invalid(
           "Invalid name '" + name + "'. Use the last part of a lost tail's id, such as 4-7.");
@@ -73,7 +80,8 @@ record LostTailPages(ClusterLayout layout, BrokerCalls calls) {
     LostTailId id = new LostTailId(brokerId, partition.topic(), partition.partition(), name);
     ByteBuffer batches = calls.require(brokerId, peer -> batchesFrom(peer, id, offset));
     return HttpReply.json(
-        HttpResponseStatus.OK, json -> FetchedRecords.write(json, batches, offset, maxRecords));
+        HttpResponseStatus.OK,
+        json -> FetchedRecords.write(json, batches, offset, maxRecords, decoding));
   }
 
   /**

@@ -12,6 +12,8 @@ import dev.tidemark.server.http.Parameters;
 import dev.tidemark.server.http.Route;
 import dev.tidemark.server.http.RouteRule;
 import dev.tidemark.server.http.Viewer;
+import dev.tidemark.server.records.RecordSchemas;
+import dev.tidemark.server.records.SchemaDecoding;
 import dev.tidemark.server.survey.LagTrend;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,10 +21,12 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
 
 /** The routes that each page but the overview gets its data from. */
 record PageRoutes(
     LocalBroker local,
+    RecordSchemas schemas,
     LayoutCache layouts,
     ConcurrentMap<String, LagTrend> trends,
     Executor workers,
@@ -46,7 +50,8 @@ record PageRoutes(
       ClusterLayout layout,
       boolean stale,
       BrokerCalls calls,
-      Viewer viewer) {
+      Viewer viewer,
+      RecordSchemas schemas) {
     HttpCall call() {
       return viewer.call();
     }
@@ -73,6 +78,15 @@ record PageRoutes(
 
     GroupPages groups() {
       return new GroupPages(layout, calls, viewer);
+    }
+
+    SchemaPages subjects() {
+      return new SchemaPages(layout, schemas, call());
+    }
+
+    /** Null if this broker has no registry. */
+    @Nullable SchemaDecoding decoding() {
+      return schemas.registry().isOn() ? schemas.decoding(call()).asText() : null;
     }
 
     LostTailPages lostTails() {
@@ -115,6 +129,11 @@ record PageRoutes(
                     .list(in.filter(), in.page()),
             "filter",
             "page"),
+        filteredPage(
+            "subjects", in -> in.subjects().list(in.filter(), in.page()), "filter", "page"),
+        filteredPage(
+            "subject", in -> in.subjects().describe(in.parameters()), "name", "version", "compare"),
+        filteredPage("schema-usage", in -> in.subjects().usage(in.parameters().text("id")), "id"),
         page("moves", in -> MovesPage.of(in.layout(), in.calls(), in.page()), "page"),
         page("links", in -> links(in).list(in.page()), "page"),
         page(
@@ -134,6 +153,7 @@ record PageRoutes(
             "partition",
             "name",
             "offset",
+            "encoding",
             "max-records"),
         // POST, since the positions of many partitions do not fit in a request line.
         Route.post(
@@ -188,7 +208,10 @@ record PageRoutes(
             parameters.partition(),
             parameters.text("name"),
             parameters.number("offset", 0, Long.MAX_VALUE),
-            in.maxRecords());
+            in.maxRecords(),
+            parameters.choice("encoding", "auto", "schema").equals("schema")
+                ? in.decoding()
+                : null);
   }
 
   private Route page(String name, Function<Request, Object> data, String... query) {
@@ -218,6 +241,7 @@ record PageRoutes(
         current.layout(),
         current.stale(),
         new BrokerCalls(local, call, current.layout(), callers),
-        new Viewer(local, call));
+        new Viewer(local, call),
+        schemas);
   }
 }

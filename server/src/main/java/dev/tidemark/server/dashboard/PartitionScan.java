@@ -1,12 +1,14 @@
 package dev.tidemark.server.dashboard;
 
 import dev.tidemark.server.dashboard.BrokerCalls.Peer;
+import dev.tidemark.server.records.SchemaDecoding;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads one partition toward one end, a slice of a batch at a time.
@@ -22,6 +24,7 @@ final class PartitionScan {
   private final boolean isBackward;
   private final int sliceOffsets;
   private final int fetchBytes;
+  private final @Nullable SchemaDecoding decoding;
 
   /** The unread batches of the last response, in the scan's order. */
   private final Deque<FetchedBatches.Batch> batches = new ArrayDeque<>();
@@ -34,7 +37,13 @@ final class PartitionScan {
 
   /** Reads the offsets between {@code position} and {@code goalOffset}, without the larger one. */
   PartitionScan(
-      TopicPartition partition, long position, long goalOffset, int sliceOffsets, int fetchBytes) {
+      TopicPartition partition,
+      long position,
+      long goalOffset,
+      int sliceOffsets,
+      int fetchBytes,
+      @Nullable SchemaDecoding decoding) {
+    this.decoding = decoding;
     this.partition = partition;
     this.position = position;
     this.goalOffset = goalOffset;
@@ -103,18 +112,26 @@ final class PartitionScan {
   private List<ShownRecord> slice(FetchedBatches.Batch batch) {
     long start = Math.max(batch.baseOffset(), Math.min(position, goalOffset));
     long end = Math.min(batch.nextOffset(), Math.max(position, goalOffset));
-    if (end - start <= sliceOffsets) {
-      batches.remove();
-    } else if (isBackward) {
-      start = end - sliceOffsets;
-    } else {
-      end = start + sliceOffsets;
-    }
-    List<ShownRecord> records = ShownRecord.of(batch, partition.partition(), start, end);
-    position = isBackward ? start : end;
+    BatchSlice slice;
     if (isBackward) {
-      Collections.reverse(records);
+      position = Math.max(start, end - sliceOffsets);
+      slice = read(batch, position, end);
+      while (slice.endOffset() < end) { // as in fetchBackward
+        position = Math.max(slice.endOffset(), end - (slice.endOffset() - position));
+        slice = read(batch, position, end);
+      }
+      Collections.reverse(slice.records());
+    } else {
+      slice = read(batch, start, Math.min(end, start + sliceOffsets));
+      position = slice.endOffset();
     }
-    return records;
+    if (position == (isBackward ? start : end)) {
+      batches.remove();
+    }
+    return slice.records();
+  }
+
+  private BatchSlice read(FetchedBatches.Batch batch, long startOffset, long endOffset) {
+    return BatchSlice.of(batch, partition.partition(), startOffset, endOffset, decoding);
   }
 }

@@ -1,6 +1,7 @@
 package dev.tidemark.server.dashboard;
 
 import dev.tidemark.server.http.HttpException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -30,8 +31,12 @@ record RecordProduce(PageRoutes.Request in, String topic) {
   record Form(
       @Nullable Content key, @Nullable Content value, @Nullable List<@Nullable Entry> headers) {}
 
-  /** With {@code base64}, the text stands for other bytes. */
-  record Content(@Nullable String text, boolean base64) {}
+  /**
+   * With {@code base64}, the text stands for other bytes. With a {@code subject}, it is JSON for
+   * that subject's latest version, and for Protobuf {@code message} may name the type.
+   */
+  record Content(
+      @Nullable String text, boolean base64, @Nullable String subject, @Nullable String message) {}
 
   record Entry(@Nullable String key, @Nullable String value) {}
 
@@ -75,8 +80,8 @@ record RecordProduce(PageRoutes.Request in, String topic) {
             .formatted(
                 value == null ? "tombstone" : "record",
                 partition,
-                size(key),
-                size(value),
+                size(key) + schemaOf(form.key(), key),
+                size(value) + schemaOf(form.value(), value),
                 headers.length);
     return new Change(
         List.of(effect),
@@ -104,9 +109,17 @@ record RecordProduce(PageRoutes.Request in, String topic) {
         : led.get(BuiltInPartitioner.partitionForKey(body, led.size())).partition();
   }
 
-  private static byte @Nullable [] bytes(String name, @Nullable Content content) {
+  private byte @Nullable [] bytes(String name, @Nullable Content content) {
     if (content == null || content.text() == null) {
       return null;
+    }
+    if (content.subject() != null) {
+      if (content.subject().isEmpty()) {
+        throw HttpException.invalid("The " + name + " has no subject. Enter one.");
+      }
+      return in.schemas()
+          .encoder(in.call(), content.subject(), content.message())
+          .encode(content.text());
     }
     if (!content.base64()) {
       return content.text().getBytes(StandardCharsets.UTF_8);
@@ -136,6 +149,13 @@ record RecordProduce(PageRoutes.Request in, String topic) {
               entry.key(), value == null ? null : value.getBytes(StandardCharsets.UTF_8)));
     }
     return headers.toArray(Header[]::new);
+  }
+
+  /** The id is part of the preview, so that a newer version is not used unseen. */
+  private static String schemaOf(@Nullable Content content, byte @Nullable [] bytes) {
+    return content == null || content.subject() == null || bytes == null
+        ? ""
+        : ", with schema %d of %s".formatted(ByteBuffer.wrap(bytes).getInt(1), content.subject());
   }
 
   private static String size(byte @Nullable [] bytes) {

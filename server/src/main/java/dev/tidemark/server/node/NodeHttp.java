@@ -166,12 +166,14 @@ final class NodeHttp {
   }
 
   List<Route> routes() {
+    RecordSchemas schemas =
+        new RecordSchemas(registry, workers("http-schemas", SCHEMA_PARSER_THREADS));
     List<Route> routes =
         new ArrayList<>(
             new RecordRoutes(
                     local,
                     workers("http-records", 1),
-                    new RecordSchemas(registry, workers("http-schemas", SCHEMA_PARSER_THREADS)),
+                    schemas,
                     leaderId -> workers("http-forward-" + leaderId, FORWARD_THREADS_PER_LEADER))
                 .routes());
     routes.addAll(
@@ -184,6 +186,7 @@ final class NodeHttp {
     routes.addAll(
         new DashboardRoutes(
                 local,
+                schemas,
                 workers("http-dashboard", 1),
                 workers("http-pages", PAGE_THREADS),
                 workers("http-changes", 1),

@@ -1,6 +1,7 @@
 package dev.tidemark.server.records;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import dev.tidemark.schemas.RegistryError;
 import dev.tidemark.schemas.RegistryException;
 import dev.tidemark.schemas.codec.RecordCodec;
 import dev.tidemark.server.http.HttpCall;
@@ -20,9 +21,30 @@ public final class SchemaDecoding {
 
   private final RecordCodec codec;
   private long chars;
+  private boolean writesText;
+  private @Nullable String outage;
 
   public SchemaDecoding(NodeRegistry registry, HttpCall user) {
     this.codec = registry.codec(user, TIMEOUT_MS);
+  }
+
+  /**
+   * Writes the decoded JSON as a string in the field {@code NAME}, for a page, whose parser would
+   * round large numbers.
+   */
+  public SchemaDecoding asText() {
+    writesText = true;
+    return this;
+  }
+
+  /** Starts the limit on decoded text anew, for a caller that has dropped the earlier records. */
+  public void resetLimit() {
+    chars = 0;
+  }
+
+  /** Why the registry could not be asked for some record's schema; null if it always could. */
+  public @Nullable String outage() {
+    return outage;
   }
 
   /** Whether the response should end before the next record. */
@@ -44,9 +66,17 @@ public final class SchemaDecoding {
     try {
       RecordCodec.Decoded decoded = codec.decode(bytes, idHeader);
       chars += decoded.content().json().length();
-      decoded.writeFields(json, name);
+      if (writesText) {
+        json.writeStringField(name, decoded.content().json());
+        decoded.writeSchema(json, name);
+      } else {
+        decoded.writeFields(json, name);
+      }
       return true;
     } catch (RegistryException e) {
+      if (e.error() == RegistryError.UNAVAILABLE) {
+        outage = e.getMessage();
+      }
       json.writeStringField(name + "Error", e.getMessage());
       return false;
     }

@@ -11,6 +11,7 @@ import { poll } from "./poll.js";
 import { watchProblems } from "./problems.js";
 import { recordsPage } from "./records.js";
 import { currentRoute, link } from "./router.js";
+import { subjectPage, subjectsPage } from "./schemas.js";
 import { isSessionCurrent, loadSession, session } from "./session.js";
 import { topicPage, topicsPage } from "./topics.js";
 import { transactionsPage } from "./transactions.js";
@@ -26,6 +27,8 @@ const PAGES = new Map([
   ["topics/*/records", recordsPage],
   ["groups", groupsPage],
   ["groups/*", groupPage],
+  ["schemas", subjectsPage],
+  ["schemas/*", subjectPage],
   ["nodes", nodesPage],
   ["moves", movesPage],
   ["transactions", transactionsPage],
@@ -39,7 +42,7 @@ const PAGES = new Map([
 const missingPage = () => [heading("No such page"), link("Go to the overview", [])];
 
 /** The pages that show each user their own part. The others need Describe on the cluster. */
-const FILTERED = ["topics", "groups", "transactions"];
+const FILTERED = ["topics", "groups", "schemas", "transactions"];
 const SESSION_RETRY_MS = 2000;
 
 /** @type {View} */
@@ -84,7 +87,7 @@ function show(signal) {
   document.title = `${document.querySelector("h1")?.textContent} · Tidemark`;
   for (const tab of byId("tabs").querySelectorAll("a")) {
     tab.ariaCurrent = tab.hash === `#/${path[0]}` ? "page" : null;
-    tab.hidden = !mayOpen(tab.hash.slice(2));
+    tab.hidden = !mayOpen(tab.hash.slice(2)) || (tab.hash === "#/schemas" && !session.schemas);
   }
   byId("tabs").hidden = false;
   render(byId("user"), session.user);

@@ -82,7 +82,7 @@ function row({ id, entry }) {
 
 /** @type {View} */
 export function lostTailPage(signal, id) {
-  const list = new RecordList("");
+  const list = new RecordList(partsOf(id).topic, { isInLog: false });
   return [
     heading(`Lost tail ${id}`),
     replayForm(partsOf(id)),
@@ -106,7 +106,7 @@ async function detail(id, list) {
 
   const offset = Number(currentRoute().query.offset ?? 0);
   /** @type {Pick<RecordPage, "records" | "nextOffset">} */
-  const { records, nextOffset } = await request("api/lost-records", { ...partsOf(id), offset });
+  const { records, nextOffset } = await request("api/lost-records", { ...partsOf(id), offset, encoding: "schema" });
   const partition = Number(partsOf(id).partition);
   list.show(
     records.map((record) => ({ ...record, partition })),

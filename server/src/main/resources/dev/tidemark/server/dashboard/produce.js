@@ -2,25 +2,83 @@
 
 import { request } from "./api.js";
 import { confirmation } from "./changes.js";
-import { button, h, number, set } from "./dom.js";
+import { button, h, number, plural, set, toast } from "./dom.js";
+import { subjectOf } from "./record-schema.js";
+import { indented } from "./record-text.js";
 import { link } from "./router.js";
 import { session } from "./session.js";
 import { input, labeled, select } from "./widgets.js";
 
 /** A key or value, and how its text becomes bytes. */
 class ContentField {
-  /** @param {string} title @param {number} rows @param {string} nullName what to call the format without content */
-  constructor(title, rows, nullName) {
+  subject = input({ required: "" });
+  message = input({ placeholder: "The first" });
+  isProtobuf = false;
+
+  /** @param {string} topic @param {Field} field */
+  constructor(topic, field) {
+    const [title, rows, nullName] = field === "key" ? ["Key", 1, "Null"] : ["Value", 8, "Tombstone"];
+    this.field = field;
+    this.usualSubject = `${topic}-${field}`;
+    this.subject.value = this.usualSubject;
     this.text = /** @type {HTMLTextAreaElement} */ (set(h("textarea"), { rows, spellcheck: "false" }));
-    this.format = select({ text: "Text", base64: "Base64", null: nullName });
-    this.format.onchange = () => {
-      this.text.disabled = this.format.value === "null";
+    this.format = select({
+      text: "Text",
+      ...(session.schemas ? { schema: "JSON with a schema" } : {}),
+      base64: "Base64",
+      null: nullName,
+    });
+    this.format.onchange = () => this.#showFields();
+    this.subject.oninput = () => {
+      this.isProtobuf = true; // it may be
+      this.#showFields();
     };
-    this.element = h("div.pair", labeled(title, this.text), labeled(`${title} format`, this.format));
+    const options = Object.entries({ format: this.format, subject: this.subject, "message type": this.message });
+    this.element = h(
+      "div.pair",
+      labeled(title, this.text),
+      h("div.stack", ...options.map(([name, box]) => labeled(`${title} ${name}`, box))),
+    );
+    this.#showFields();
+  }
+
+  /** The style sheet hides a disabled input. */
+  #showFields() {
+    this.text.disabled = this.format.value === "null";
+    this.subject.disabled = this.format.value !== "schema";
+    this.message.disabled = this.subject.disabled || !this.isProtobuf;
+  }
+
+  /** Chooses the topic's subject if it has one, since its consumers could not read plain text. */
+  async preferSchema() {
+    /** @type {{data: PageData["subjects"]}} */
+    const { data } = await request("api/subjects", { filter: this.usualSubject });
+    const own = data.rows.find(({ subject }) => subject === this.usualSubject);
+    if (!own) return;
+    this.format.value = "schema";
+    this.isProtobuf = own.type === "PROTOBUF";
+    this.#showFields();
+  }
+
+  /** @param {LogRecord} record */
+  async copy(record) {
+    const [text, base64, schema] = [record[this.field], record[`${this.field}Base64`], record[`${this.field}Schema`]];
+    if (schema) this.subject.value = (await subjectOf(schema, this.usualSubject))?.subject ?? this.usualSubject;
+    this.text.value = base64 ?? (schema ? indented(text ?? "") : (text ?? ""));
+    this.format.value = schema ? "schema" : base64 ? "base64" : text === null ? "null" : "text";
+    this.message.value = schema?.message ?? "";
+    this.isProtobuf = schema?.type === "PROTOBUF";
+    this.#showFields();
   }
 
   content() {
-    return { text: this.text.disabled ? null : this.text.value, base64: this.format.value === "base64" };
+    const { text, format, subject, message } = this;
+    return {
+      text: text.disabled ? null : text.value,
+      base64: format.value === "base64",
+      subject: subject.disabled ? null : subject.value.trim(),
+      message: (!message.disabled && message.value.trim()) || null,
+    };
   }
 }
 
@@ -28,14 +86,15 @@ class HeaderFields {
   /** @type {Set<{key: HTMLInputElement, value: HTMLInputElement}>} */
   #rows = new Set();
   element = h("div.stack");
-  adder = button("Add a header", () => this.#add());
+  adder = button("Add a header", () => this.#add("", "").focus());
 
-  #add() {
-    const fields = { key: input({ required: "" }), value: input({}) };
+  /** @param {string} key @param {string} value */
+  #add(key, value) {
+    const fields = { key: input({ required: "", value: key }), value: input({ value }) };
     const remove = () => {
       this.#rows.delete(fields);
       row.remove();
-      this.#onChanged();
+      withdrawPreview(this.element);
       this.adder.focus();
     };
     const row = h(
@@ -46,13 +105,17 @@ class HeaderFields {
     );
     this.#rows.add(fields);
     this.element.append(row);
-    this.#onChanged();
-    fields.key.focus();
+    withdrawPreview(this.element);
+    return fields.key;
   }
 
-  /** Withdraws the form's preview, as typing does. */
-  #onChanged() {
-    this.element.dispatchEvent(new Event("input", { bubbles: true }));
+  /** Returns how many headers it has left out, since the form holds only one line of text for each. @param {LogRecord} record */
+  copy({ headers }) {
+    const texts = headers.filter(({ key, value }) => key && typeof value === "string" && !/[\r\n]/.test(key + value));
+    this.#rows.clear();
+    this.element.replaceChildren();
+    for (const { key, value } of texts) this.#add(key ?? "", value ?? "");
+    return headers.length - texts.length;
   }
 
   entries() {
@@ -60,61 +123,81 @@ class HeaderFields {
   }
 }
 
-/**
- * Returns the form's panel, and the place of its button, which appears only for a user who may write.
- * @param {string} topic @param {() => void} onWritten
- */
-export function produceForm(topic, onWritten) {
-  const key = new ContentField("Key", 1, "Null");
-  const value = new ContentField("Value", 6, "Tombstone");
-  const headers = new HeaderFields();
-  const partition = input({ type: "number", min: 0, placeholder: "By key" });
-  key.text.placeholder = "Empty for no key";
-  const form = h(
-    "form.stack",
-    key.element,
-    value.element,
-    headers.element,
-    h("div.row.ends", headers.adder, labeled("To partition", partition), h("button", "Preview")),
-  );
-  const read = () => ({
-    query: { topic, ...(partition.value ? { partition: partition.value } : {}) },
-    body: JSON.stringify({
-      key: key.text.value ? key.content() : null,
-      value: value.content(),
-      headers: headers.entries(),
-    }),
-  });
-  /** @param {Change} change */
-  const onApplied = ({ outcome }) => {
-    onWritten();
-    const place = `partition ${outcome.partition} at offset ${number(outcome.offset)}`;
-    return [h("p.good", "Written to ", link(place, ["topics", topic], outcome), ".")];
-  };
-  const panel = h(
-    "section.card.produce",
-    h("h2", "Produce a record"),
-    form,
-    confirmation(form, "produce", read, onApplied),
-  );
-  panel.hidden = true;
+/** Acts as typing does. @param {HTMLElement} inForm */
+const withdrawPreview = (inForm) => inForm.dispatchEvent(new Event("input", { bubbles: true }));
 
-  const toggle = button(
-    "Produce a record",
-    () => {
-      panel.hidden = !panel.hidden;
-      toggle.ariaExpanded = String(!panel.hidden);
-      if (!panel.hidden) key.text.focus();
-    },
-    { primary: true },
-  );
-  toggle.ariaExpanded = "false";
-  const opener = h("div.contents");
-  if (session.changes) {
-    request("api/topic", { name: topic }).then(
-      ({ data }) => data.mayWrite && opener.append(toggle),
-      () => opener.append(toggle), // the preview then names the problem
+export class ProduceForm {
+  /** The place of the form's button, which appears only for a user who may write. */
+  opener = h("div.contents");
+  mayWrite = false;
+  #headers = new HeaderFields();
+  #partition = input({ type: "number", min: 0, placeholder: "By key" });
+  #toggle = button("Produce a record", () => this.#show(Boolean(this.panel.hidden)), { primary: true });
+
+  /** @param {string} topic @param {() => void} onWritten */
+  constructor(topic, onWritten) {
+    this.topic = topic;
+    this.key = new ContentField(topic, "key");
+    this.value = new ContentField(topic, "value");
+    this.key.text.placeholder = "Empty for no key";
+    const form = h(
+      "form.stack",
+      this.key.element,
+      this.value.element,
+      this.#headers.element,
+      h("div.row.ends", this.#headers.adder, labeled("To partition", this.#partition), h("button", "Preview")),
     );
+    /** @param {Change} change */
+    const onApplied = ({ outcome }) => {
+      onWritten();
+      const place = `partition ${outcome.partition} at offset ${number(outcome.offset)}`;
+      return [h("p.good", "Written to ", link(place, ["topics", topic], outcome), ".")];
+    };
+    this.panel = h(
+      "section.card.produce",
+      h("h2", "Produce a record"),
+      form,
+      confirmation(form, "produce", () => this.#read(), onApplied),
+    );
+    this.#show(false);
+    if (session.changes) this.#prepare();
   }
-  return { opener, panel };
+
+  /** The record browser reports a topic that cannot be described. Without the registry, the formats stay at text. */
+  async #prepare() {
+    const topic = await request("api/topic", { name: this.topic }).catch(() => null);
+    if (!topic?.data.mayWrite) return;
+    if (session.schemas) await Promise.allSettled([this.key.preferSchema(), this.value.preferSchema()]);
+    this.mayWrite = true;
+    this.opener.append(this.#toggle);
+  }
+
+  /** @param {boolean} isOpen */
+  #show(isOpen) {
+    this.panel.hidden = !isOpen;
+    this.#toggle.ariaExpanded = String(isOpen);
+    if (isOpen) this.key.text.focus();
+  }
+
+  /** Opens the form with a record's content. @param {LogRecord} record */
+  async copy(record) {
+    await Promise.all([this.key.copy(record), this.value.copy(record)]);
+    const omitted = this.#headers.copy(record);
+    withdrawPreview(this.key.element);
+    this.#show(true);
+    if (omitted) toast(`The copy leaves out ${plural(omitted, "header")} that the form cannot hold as text.`);
+  }
+
+  #read() {
+    const { topic, key, value } = this;
+    const partition = this.#partition.value;
+    return {
+      query: { topic, ...(partition ? { partition } : {}) },
+      body: JSON.stringify({
+        key: key.text.value ? key.content() : null,
+        value: value.content(),
+        headers: this.#headers.entries(),
+      }),
+    };
+  }
 }

@@ -57,6 +57,8 @@ export class Cursor {
   failures = [];
   /** Whether the last step ran out of time before it had looked at every partition. */
   isCut = false;
+  /** Stays, since the records that it has affected do. */
+  registryOutage = "";
   found = 0;
   unreadable = 0;
   topicId = "";
@@ -88,6 +90,7 @@ export class Cursor {
     }
     const { topicId, partitionCount, failures, isCut } = step;
     Object.assign(this, { topicId, partitionCount, failures, isCut });
+    this.registryOutage ||= step.registryOutage ?? "";
     for (const covered of step.ranges) {
       const range = this.ranges.get(covered.partition) ?? new Range(covered.from);
       this.ranges.set(covered.partition, range);

@@ -2,8 +2,10 @@
 
 import { request } from "./api.js";
 import { badge, button, dateTime, h, number, set, toast } from "./dom.js";
+import { schemaNote } from "./record-schema.js";
 import { formatted, marked, preview } from "./record-text.js";
 import { link } from "./router.js";
+import { typeName } from "./schema-text.js";
 
 const MAX_CHARACTERS = 20_000;
 const MAX_HEADERS = 40;
@@ -18,12 +20,14 @@ export class RecordList {
   /** @type {Map<LogRecord, HTMLElement>} */
   #shown = new Map();
 
-  /** @param {string} topic empty for records that are no longer in a log */
-  constructor(topic) {
+  /** @param {string} topic @param {{isInLog: boolean, producer?: import("./produce.js").ProduceForm}} options */
+  constructor(topic, { isInLog, producer }) {
+    this.isInLog = isInLog;
+    this.producer = producer;
     this.topic = topic;
     const titles = ["Timestamp", "Partition", "Offset", "Key", "Value"].map((title) => h("small", title));
     this.element = h(
-      "div.records",
+      "div.records.is-empty",
       set(h("div.line.titles", ...titles), { "aria-hidden": "true" }),
       this.#rows,
       this.#empty,
@@ -80,14 +84,15 @@ export class RecordList {
       "div.whole",
       transaction && h("p.muted", TRANSACTIONS[transaction][2]),
       (shortened || headers.length > MAX_HEADERS) && h("p.warn", "This record is too large to be shown whole."),
-      section("Key", record, "key", search),
-      section("Value", record, "value", search),
+      section("Key", record, "key", search, this.topic),
+      section("Value", record, "value", search, this.topic),
       headers.length > 0 && h("section", h("h3", "Headers"), h("dl", ...pairs)),
       h(
         "div.row",
         h("small", `Timestamp ${timestamp} · leader epoch ${leaderEpoch}`),
-        this.topic && link("Link to this record", ["topics", this.topic], { partition, offset }),
-        this.topic && button("Download", () => download(this.topic, partition, offset)),
+        this.isInLog && link("Link to this record", ["topics", this.topic], { partition, offset }),
+        this.producer?.mayWrite && !shortened && button("Edit a copy", () => this.producer?.copy(record)),
+        this.isInLog && button("Download", () => download(this.topic, partition, offset)),
       ),
     );
   }
@@ -96,8 +101,10 @@ export class RecordList {
 /** @param {Content} source @param {Field} field */
 const textOf = (source, field) => source[`${field}Base64`] ?? source[field] ?? null;
 
-/** @param {Content} source @param {Field} field */
+/** @param {Partial<LogRecord>} source @param {Field} field */
 function encodingOf(source, field) {
+  const schema = source[`${field}Schema`];
+  if (schema) return badge(typeName(schema.type), "accent");
   if (textOf(source, field) === "") return badge("empty", "muted");
   return source[`${field}Base64`] && badge("Base64", "muted");
 }
@@ -116,8 +123,10 @@ function whole(header, field, search) {
   return [encodingOf(header, field), h("code", ...marked(text.slice(0, MAX_CHARACTERS), search))];
 }
 
-/** @param {string} title @param {LogRecord} record @param {Field} field @param {string} search */
-function section(title, record, field, search) {
+/** @param {string} title @param {LogRecord} record @param {Field} field @param {string} search @param {string} topic */
+function section(title, record, field, search, topic) {
+  const schema = record[`${field}Schema`];
+  const error = record[`${field}Error`];
   const text = textOf(record, field);
   if (text === null) return null;
   const copy = async () => {
@@ -132,12 +141,14 @@ function section(title, record, field, search) {
         "div.actions",
         h("h3", title),
         encodingOf(record, field),
+        schema && schemaNote(schema, `${topic}-${field}`),
         text.length > MAX_CHARACTERS && badge("Shortened", "warn"),
       ),
       // Browsers have a clipboard only on HTTPS and on localhost.
       navigator.clipboard && !record.shortened && button("Copy", copy, { about: field }),
     ),
     set(h("pre", ...formatted(text.slice(0, MAX_CHARACTERS), search)), { tabindex: 0 }),
+    error && h("small", `These bytes start like a schema id, but were not decoded. ${error}`),
   );
 }
 

@@ -6,10 +6,11 @@ const MAX_INDENT = 20;
 const MAX_MARKS = 200;
 const PREVIEW_CHARACTERS = 240;
 const BEFORE_MATCH_CHARACTERS = 24;
-const JSON_TOKEN = /"(?:[^"\\]|\\.)*"|\{\s*\}|\[\s*\]|[{}[\],:]|\s+|[^\s"{}[\],:]+/gs;
+export const JSON_TOKEN = /"(?:[^"\\]|\\.)*"|\{\s*\}|\[\s*\]|[{}[\],:]|\s+|[^\s"{}[\],:]+/gs;
 
-/** @param {string} search */
-const patternOf = (search) => new RegExp(`(${search.replace(/[.*+?^${}()|[\]\\]/g, "\\$&")})`, "iu");
+/** As on the broker, case and a space after a JSON name do not matter. @param {string} search */
+const patternOf = (search) =>
+  new RegExp(`(${search.replace(/[.*+?^${}()|[\]\\]/g, "\\$&").replace(/": ?/g, '": ?')})`, "iu");
 
 /** Marks where the text matches. @param {string} text @param {string} search @returns {Child[]} */
 export function marked(text, search) {
@@ -50,6 +51,9 @@ function tokensOf(text) {
     return token === ":" ? ": " : token.trim() || [];
   });
 }
+
+/** @param {string} text */
+export const indented = (text) => tokensOf(text)?.join("") ?? text;
 
 /** Indents and colors JSON, and leaves other text as it is. @param {string} text @param {string} search */
 export function formatted(text, search = "") {

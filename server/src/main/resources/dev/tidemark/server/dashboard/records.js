@@ -2,7 +2,7 @@
 
 import { button, h, messageOf, number, plural, render, set } from "./dom.js";
 import { paced, poll } from "./poll.js";
-import { produceForm } from "./produce.js";
+import { ProduceForm } from "./produce.js";
 import { Cursor } from "./record-cursor.js";
 import { RecordList } from "./record-list.js";
 import { cursorQuery, SeekForm } from "./record-seek.js";
@@ -20,10 +20,11 @@ const isTailing = () => Boolean(currentRoute().query.tail);
 
 /** @type {View} */
 export function recordsPage(signal, topic) {
-  const browser = new RecordBrowser(topic);
-  const { opener, panel } = produceForm(topic, () => browser.showProduced());
+  const producer = new ProduceForm(topic, () => browser.showProduced());
+  /** @type {RecordBrowser} */
+  const browser = new RecordBrowser(topic, new RecordList(topic, { isInLog: true, producer }));
   poll(signal, () => browser.advance());
-  return [...topicHeading(topic, "Records", opener), panel, browser.element];
+  return [...topicHeading(topic, "Records", producer.opener), producer.panel, browser.element];
 }
 
 class RecordBrowser {
@@ -37,11 +38,11 @@ class RecordBrowser {
   failure = "";
   skippedOffsets = 0;
 
-  /** @param {string} topic */
-  constructor(topic) {
+  /** @param {string} topic @param {RecordList} list */
+  constructor(topic, list) {
     this.topic = topic;
     this.cursor = new Cursor(topic, {});
-    this.list = new RecordList(topic);
+    this.list = list;
     this.element = h("section.card.browser", this.form.element, this.top, this.list.element, this.bottom);
     this.element.ariaBusy = "true";
   }
@@ -125,6 +126,11 @@ class RecordBrowser {
       this.top,
       failure && this.notice("failure", failure),
       ...this.failureNotices(),
+      cursor.registryOutage &&
+        h(
+          "p.notice.warn",
+          `Some records are shown and searched as bytes, since their schemas could not be read. ${cursor.registryOutage} Press Read to try again.`,
+        ),
       (hasLoaded || !failure) &&
         set(
           h(

@@ -3,7 +3,7 @@
 import { devToken, request } from "./api.js";
 
 /** Current once a page is open. @type {Session} */
-export const session = { user: null, cluster: false, changes: false };
+export const session = { user: null, cluster: false, changes: false, schemas: false };
 
 /** @type {string | null} */
 let loadedWithToken = null;

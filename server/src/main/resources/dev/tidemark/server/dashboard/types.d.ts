@@ -161,6 +161,7 @@ interface Session {
   user: string | null;
   cluster: boolean;
   changes: boolean;
+  schemas: boolean;
 }
 
 interface Move {
@@ -205,6 +206,14 @@ interface PageData {
     quorum: Quorum | null;
   };
   transactions: Page<Transaction>;
+  subjects: Page<{ subject: string; type: string; version: number; id: number; topic: string | null }>;
+  subject: {
+    versions: number[];
+    compatibility: string | null;
+    topic: string | null;
+    shown: SchemaVersion;
+    compared: SchemaVersion | null;
+  };
   links: Page<Link>;
   link: {
     link: Link;
@@ -226,6 +235,22 @@ interface LogRecord extends Content, Record<"offset" | "leaderEpoch" | "timestam
   transaction?: "ABORTED" | "PENDING";
   shortened?: boolean;
   problem?: string;
+  keySchema?: RecordSchema;
+  valueSchema?: RecordSchema;
+  keyError?: string;
+  valueError?: string;
+}
+
+type RecordSchema = { id?: number; guid?: string; type: string; message?: string };
+type SchemaUsage = { subject: string; version: number };
+type DiffLine = { text: string; oldNumber: number; newNumber: number };
+
+interface SchemaVersion {
+  version: number;
+  id: number;
+  type: string;
+  schema: string;
+  references: (SchemaUsage & { name: string })[];
 }
 
 type Direction = "older" | "newer";
@@ -239,6 +264,7 @@ interface Step {
   ranges: StepRange[];
   failures: StepFailure[];
   isCut: boolean;
+  registryOutage: string | null;
 }
 
 interface RecordPage {
