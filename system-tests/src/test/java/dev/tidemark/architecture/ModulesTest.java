@@ -50,10 +50,11 @@ class ModulesTest {
       link:      . call config net sasl survey tls
       diagnosis: call contract http metrics survey
       declared:  call diagnosis survey
-      records:   call http
+      registry:  call http
+      records:   call http registry
       dashboard: call contract http records registry survey
       join:      . call fs
-      node:      . call config dashboard diagnosis fs http join link metrics net records sasl tls
+      node:      . call config dashboard diagnosis fs http join link metrics net records registry sasl tls
       """;
 
   private static final String CLI =

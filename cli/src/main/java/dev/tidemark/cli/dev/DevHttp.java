@@ -67,8 +67,8 @@ public final class DevHttp {
             + urls.get(0)
             + "/v1/topics/greetings/partitions/0/records");
     System.out.println("HTTP API:  " + String.join(" ", urls));
-    System.out.println("Schemas:   http://localhost:" + nodes.all().get(0).schemasPort());
     System.out.println("Dashboard: " + urls.get(0) + "/dashboard/#token=" + actions.token());
+    System.out.println("Schemas:   http://localhost:" + nodes.all().get(0).schemasPort());
     security.announce();
   }
 }
