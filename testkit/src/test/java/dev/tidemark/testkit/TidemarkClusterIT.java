@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -111,21 +110,6 @@ class TidemarkClusterIT {
           .hasMessageContaining("port " + port + " on 127.0.0.1 is in use by another cluster");
       cluster.stop(1);
       assertThatThrownBy(() -> cluster.hold(1)).hasMessageContaining("start(1) starts it");
-    }
-  }
-
-  @Test
-  void aClientThatIsAlreadyRetryingAFixedPortFindsAllBrokers() throws Exception {
-    int port = 29_310; // below the ephemeral range, from which other tests get their ports
-    Map<String, Object> client =
-        Map.of("bootstrap.servers", "127.0.0.1:" + port, "reconnect.backoff.max.ms", 50);
-    try (var producer =
-        new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
-      var early = CompletableFuture.supplyAsync(() -> producer.partitionsFor("early"));
-      try (TidemarkCluster cluster = TidemarkCluster.builder().brokers(3).port(port).start()) {
-        assertThat(cluster.bootstrapServers()).contains(":" + port);
-        assertThat(early.get().get(0).replicas()).hasSize(3);
-      }
     }
   }
 

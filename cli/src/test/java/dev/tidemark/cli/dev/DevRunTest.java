@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.cli.Tidemark;
 import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.cli.node.NodeStart;
+import dev.tidemark.server.Embedding;
+import dev.tidemark.server.node.BrokerProcess;
 import dev.tidemark.testing.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -14,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -110,6 +114,29 @@ class DevRunTest {
       assertThat(dev.waitFor(TIMEOUT_NS, TimeUnit.NANOSECONDS)).isTrue();
     } finally {
       dev.destroyForcibly();
+    }
+  }
+
+  /** The testkit relies on this, since its brokers start in parallel. */
+  @Test
+  void aBrokerAdmitsClientsOnlyOnceItKnowsTheOthers() throws Exception {
+    List<NodeStart> nodes = DevCluster.nodes(2, DevVoters.single(), 0, 0, folder);
+    BrokerProcess first =
+        BrokerProcess.startWithoutClients(
+            nodes.get(0).configs(), nodes.get(0).format(), Embedding.NONE);
+    FutureTask<Integer> brokersAtAdmission =
+        new FutureTask<>(
+            () -> first.admitClients(2).query(node -> node.applied().cluster().brokers().size()));
+    try {
+      new Thread(brokersAtAdmission).start();
+      BrokerProcess second = nodes.get(1).start();
+      try {
+        assertThat(brokersAtAdmission.get(TIMEOUT_NS, TimeUnit.NANOSECONDS)).isEqualTo(2);
+      } finally {
+        second.kill();
+      }
+    } finally {
+      first.kill();
     }
   }
 
