@@ -111,6 +111,7 @@ final class ProducerReplay {
         }
       }
     }
+    passLogStart(endOffset + 1);
     state.producers.expire(state.clock.expiryMs(), state.config.producerIdExpirationMs());
   }
 
@@ -179,6 +180,7 @@ final class ProducerReplay {
       if (scanner instanceof BatchCursor cursor && needsCrc(batch)) {
         cursor.requireCrc();
       }
+      passLogStart(batch.lastOffset() + 1);
       SourceProducers.forgetBefore(batch, replayedEndOffset, state);
       replayedEndOffset = batch.lastOffset() + 1;
       if (EpochMarker.mayBePromotion(batch)) {
@@ -200,6 +202,20 @@ final class ProducerReplay {
     }
     if (checksOrder && scanner.position() != segment.size()) {
       OffsetSearch.requireAt(segment, endOffset, (int) scanner.position());
+    }
+  }
+
+  /**
+   * Compaction drops the batches below the log start offset, with their markers. So a replay that
+   * began below it cannot tell which transactions are still open, and must leave none open for
+   * ever.
+   */
+  private void passLogStart(long nextOffset) {
+    if (replayedEndOffset < state.logStartOffset
+        && nextOffset > state.logStartOffset
+        && (state.config.compact()
+            || state.manifest.loaded().compaction().mark().compactedBelow() > 0)) {
+      state.producers.forgetTransactions();
     }
   }
 

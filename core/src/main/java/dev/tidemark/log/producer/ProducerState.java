@@ -350,6 +350,12 @@ public final class ProducerState {
     open = NO_TRANSACTIONS;
   }
 
+  /** Forgets the open transactions, but not their producers. A further batch opens one again. */
+  public void forgetTransactions() {
+    open.values().forEach(producerId -> window(producerId).forgetTransaction());
+    open = NO_TRANSACTIONS;
+  }
+
   /** Forgets the producers without an open transaction. */
   public void forgetIdle() {
     if (producers.values().removeIf(window -> window.txnFirstOffset() < 0)) {

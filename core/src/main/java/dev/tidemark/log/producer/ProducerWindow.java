@@ -178,6 +178,10 @@ public final class ProducerWindow {
     txnFirstOffset = -1;
   }
 
+  void forgetTransaction() {
+    txnFirstOffset = -1;
+  }
+
   /** The number of cached batches, 0 to {@link #CACHED_BATCHES}. */
   int batchCount() {
     return batchCount;

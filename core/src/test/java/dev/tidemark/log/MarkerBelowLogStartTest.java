@@ -1,0 +1,41 @@
+package dev.tidemark.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.tidemark.log.common.AppendOrigin;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Compaction drops the batches below the log start offset, with their markers. */
+class MarkerBelowLogStartTest {
+  private static final long PRODUCER_ID = 7;
+
+  private final LogFixture fixture = new LogFixture();
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReplayLeavesOnlyTheTransactionsOpenThatHaveRecordsInTheLog(boolean beginsAnother)
+      throws Exception {
+    fixture.settings = fixture.settings.withCompact(true);
+    PartitionLog log = fixture.open();
+    long nowMs = fixture.clock.wallMs();
+    log.append(
+        Batches.keyed(PRODUCER_ID, 0, 0, true, nowMs, "a", "1"), 1, AppendOrigin.COORDINATOR);
+    log.rolls().roll();
+    log.append(Batches.marker(PRODUCER_ID, 0, true, 0, nowMs), 1, AppendOrigin.COORDINATOR);
+    log.append(Batches.keyed(-1, 0, 0, false, nowMs, "b", "1"), 1, AppendOrigin.CLIENT);
+    log.append(Batches.keyed(-1, 0, 0, false, nowMs, "b", "2"), 1, AppendOrigin.CLIENT);
+    log.retention().advanceLogStartOffset(2, 4);
+    fixture.compact(log);
+    log.append(
+        Batches.keyed(beginsAnother ? PRODUCER_ID : -1, 0, 1, beginsAnother, nowMs, "c", "1"),
+        1,
+        AppendOrigin.COORDINATOR);
+    log.syncs().flushAndWait();
+    fixture.disk.processKill();
+
+    PartitionLog reopened = fixture.open(new LogOpenOptions(false, 0, 2));
+
+    assertThat(reopened.lastStableOffset(5)).isEqualTo(beginsAnother ? 4 : 5);
+  }
+}
