@@ -16,6 +16,7 @@ record Epilogues(
   private static final int PERCENT_RESTORES = 15;
   private static final int PERCENT_RECOVERIES = 15;
   private static final int PERCENT_RETURNS = 20;
+  private static final int PERCENT_CONDITIONAL = 15;
 
   void run(boolean hasTransactions) throws IOException {
     SeededRandomness randomness = new SeededRandomness(seed).fork("epilogues");
@@ -32,6 +33,9 @@ record Epilogues(
     }
     if (coverage.addIf(Feature.RETURNING_DISKS, randomness.chance(PERCENT_RETURNS))) {
       report("returning disks", new ReturningDisks(seed, lines).run());
+    }
+    if (coverage.addIf(Feature.CONDITIONAL_APPENDS, randomness.chance(PERCENT_CONDITIONAL))) {
+      report("conditional appends", new ConditionalWriters(seed, lines).run());
     }
   }
 

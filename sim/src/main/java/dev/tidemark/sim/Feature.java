@@ -21,6 +21,8 @@ public enum Feature {
   CUTS,
   /** The run ends with a restore during which nodes lose power. */
   RESTORE,
+  /** The run ends with racing conditional appends, as of the schema registry. */
+  CONDITIONAL_APPENDS,
   /** The run ends with the recovery from a lost quorum. */
   QUORUM_RECOVERY,
   /** The metadata log starts with voter addresses at which nothing listens. */

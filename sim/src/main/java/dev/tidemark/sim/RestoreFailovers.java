@@ -2,7 +2,6 @@ package dev.tidemark.sim;
 
 import static dev.tidemark.sim.StoryChecks.requireEqual;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.protocol.batch.BatchFilter;
 import dev.tidemark.protocol.field.RestoreField;
@@ -22,7 +21,6 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,14 +98,15 @@ final class RestoreFailovers {
   }
 
   private void restore(ByteBuffer batch, long endOffset) {
+    PowerCuts cuts = new PowerCuts(cluster, PARTITION.topic());
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-      int leader = stateAt(1).leader;
+      int leader = cuts.stateAt(1).leader;
       var request = RestoreField.request(RESTORE_ID, PARTITION, batch, TIMEOUT_MS);
       var sent =
           cluster.send(leader, ClusterNode.PORT, ApiKeys.PRODUCE, RestoreField.VERSION, request);
       if (randomness.chance(PERCENT_POWER_LOSSES)) {
         cluster.scheduler.runForMs(randomness.nextInt(5));
-        cutPower(randomness.chance(50) ? leader : 1 + randomness.nextInt(NODES));
+        cuts.cutAndRejoin(randomness.chance(50) ? leader : 1 + randomness.nextInt(NODES));
       } else {
         cluster.await("a Produce response", () -> !sent.isPending());
       }
@@ -122,21 +121,5 @@ final class RestoreFailovers {
       }
     }
     throw new AssertionError("the restore does not reach offset " + endOffset);
-  }
-
-  private void cutPower(int id) {
-    int witness = id % NODES + 1;
-    cluster.node(id).powerLoss();
-    cluster.await("a smaller ISR", () -> stateAt(witness).isr.length < NODES);
-    cluster.node(id).start();
-    cluster.awaitReady();
-    cluster.await(
-        "a full ISR",
-        () -> cluster.all().stream().allMatch(node -> stateAt(node.id()).isr.length == NODES));
-  }
-
-  private PartitionRegistration stateAt(int id) {
-    var topics = requireNonNull(cluster.node(id).insight()).committed().topics();
-    return requireNonNull(topics.getTopic(PARTITION.topic()).partitions().get(0));
   }
 }

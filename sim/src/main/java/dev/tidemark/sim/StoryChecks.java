@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.Utils;
 
 /** Checks for a run of fixed steps, which cannot go on after a violation. */
@@ -27,15 +28,20 @@ final class StoryChecks {
   /** The record values in a replica's files, without markers. */
   static List<String> valuesIn(Directory replica) throws IOException {
     List<String> values = new ArrayList<>();
+    batchesIn(replica)
+        .forEach(batch -> batch.forEach(record -> values.add(Utils.utf8(record.value()))));
+    return values;
+  }
+
+  static List<RecordBatch> batchesIn(Directory replica) throws IOException {
+    List<RecordBatch> batches = new ArrayList<>();
     for (String name :
         replica.list().stream().filter(one -> one.endsWith(FileNames.LOG)).sorted().toList()) {
-      for (var batch :
-          MemoryRecords.readableRecords(ByteBuffer.wrap(replica.readAll(name))).batches()) {
-        if (!batch.isControlBatch()) {
-          batch.forEach(record -> values.add(Utils.utf8(record.value())));
-        }
-      }
+      MemoryRecords.readableRecords(ByteBuffer.wrap(replica.readAll(name)))
+          .batches()
+          .forEach(batches::add);
     }
-    return values;
+    batches.removeIf(RecordBatch::isControlBatch);
+    return batches;
   }
 }

@@ -47,6 +47,9 @@ final class NotDrawn {
           Map.entry(
               "tidemark.restore",
               "RestoreFailovers sets it on a cluster of its own, whose configs are not counted"),
+          Map.entry(
+              "tidemark.schemas.(listener|managed)",
+              "ConditionalWriters sets them on a cluster of its own, whose configs are not counted"),
           Map.entry("tidemark.single.machine", "Only doctor reads it"),
           Map.entry("tidemark.data.shards", "The simulator gives each process its shards itself"),
           Map.entry(
