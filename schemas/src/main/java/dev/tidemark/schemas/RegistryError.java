@@ -1,8 +1,11 @@
 package dev.tidemark.schemas;
 
+import java.util.Arrays;
+
 /** The values of {@code error_code}. The first three digits are the HTTP status. */
 public enum RegistryError {
   BAD_REQUEST(400),
+  UNAUTHENTICATED(401),
   FORBIDDEN(40301),
   NO_ROUTE(404),
   SUBJECT_NOT_FOUND(40401),
@@ -32,6 +35,14 @@ public enum RegistryError {
 
   RegistryError(int code) {
     this.code = code;
+  }
+
+  /** Another registry may use further codes. */
+  public static RegistryError of(int code) {
+    return Arrays.stream(values())
+        .filter(error -> error.code == code)
+        .findFirst()
+        .orElse(BAD_REQUEST);
   }
 
   public int code() {

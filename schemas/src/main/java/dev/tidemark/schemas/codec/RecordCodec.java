@@ -1,17 +1,17 @@
 package dev.tidemark.schemas.codec;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import dev.tidemark.schemas.RegistryError;
 import dev.tidemark.schemas.RegistryException;
 import dev.tidemark.schemas.SchemaText;
 import dev.tidemark.schemas.SchemaType;
 import dev.tidemark.schemas.format.Guarded;
 import dev.tidemark.schemas.format.ParsedSchema;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -38,26 +38,15 @@ public final class RecordCodec {
    * @param schemaId an {@link Integer}, or else a {@link UUID}
    */
   public record Decoded(Object schemaId, String schemaType, ParsedSchema.Content content) {
-    /** Writes {@code NAMEJson} and {@code NAMESchema}, where the name is "key" or "value". */
-    public void writeFields(JsonGenerator json, String name) throws IOException {
-      json.writeFieldName(name + "Json");
-      json.writeRawValue(content.json());
-      writeSchema(json, name);
-    }
-
-    /** Writes only {@code NAMESchema}. */
-    public void writeSchema(JsonGenerator json, String name) throws IOException {
-      json.writeObjectFieldStart(name + "Schema");
-      if (schemaId instanceof Integer id) {
-        json.writeNumberField("id", id);
-      } else {
-        json.writeStringField("guid", schemaId.toString());
-      }
-      json.writeStringField("type", schemaType);
-      if (content.messageType() != null) {
-        json.writeStringField("message", content.messageType());
-      }
-      json.writeEndObject();
+    /** What the commands and the HTTP API say about the schema. */
+    public Map<String, Object> schemaFields() {
+      Map<String, Object> fields = new LinkedHashMap<>();
+      fields.put(
+          schemaId instanceof UUID ? "guid" : "id",
+          schemaId instanceof UUID ? schemaId.toString() : schemaId);
+      fields.put("type", schemaType);
+      Optional.ofNullable(content.messageType()).ifPresent(name -> fields.put("message", name));
+      return fields;
     }
   }
 
@@ -131,11 +120,6 @@ public final class RecordCodec {
         throw e;
       };
     }
-  }
-
-  /** Makes the next records ask again for a schema that could not be fetched. */
-  public void forget() {
-    loaded.clear();
   }
 
   private ParsedSchema parse(SchemaText text) {

@@ -220,7 +220,7 @@ public final class SchemaState {
   }
 
   /** An estimate. */
-  long heapBytes() {
+  public long heapBytes() {
     return heapBytes;
   }
 }

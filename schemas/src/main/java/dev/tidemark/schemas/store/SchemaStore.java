@@ -8,6 +8,7 @@ import dev.tidemark.schemas.store.SchemaLog.Page;
 import dev.tidemark.schemas.store.SchemaLog.ReadPoint;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -49,6 +50,9 @@ public final class SchemaStore {
       return new Replay(topicId, SchemaState.EMPTY, 0, -1, false);
     }
   }
+
+  /** A change and its result, if its records are appended at that point. */
+  private record Sent<T>(T result, ReadPoint point, List<SchemaLog.Entry> entries) {}
 
   @FunctionalInterface
   private interface Attempt<T> {
@@ -103,36 +107,36 @@ public final class SchemaStore {
    * Runs {@code decide} on current states until its change is committed, and returns that result.
    */
   public <T> T change(Deadline deadline, Function<Change, T> decide) {
-    List<T> unconfirmed = new ArrayList<>(1);
+    List<Sent<T>> unconfirmed = new ArrayList<>();
     return retry(deadline, () -> attemptChange(deadline, decide, unconfirmed));
   }
 
-  private <T> T attemptChange(Deadline deadline, Function<Change, T> decide, List<T> unconfirmed)
-      throws IOException {
+  private <T> T attemptChange(
+      Deadline deadline, Function<Change, T> decide, List<Sent<T>> unconfirmed) throws IOException {
     // Writers on one node would only make each other repeat their work.
     lock(writing, deadline);
     try {
       while (!deadline.hasPassed()) {
         View current = catchUp(System.nanoTime(), deadline);
-        Change change = new Change(current.state, current.point, random);
-        T result;
-        try {
-          result = decide.apply(change);
-        } catch (RegistryException e) {
-          if (unconfirmed.isEmpty() || e.error().status() != RegistryError.NO_ROUTE.status()) {
-            throw e;
+        for (Sent<T> earlier : unconfirmed) {
+          if (isCommitted(earlier, current.point, deadline)) {
+            return earlier.result;
           }
-          return unconfirmed.get(0); // a deletion that has found its own earlier attempt
         }
-        if (change.entries().isEmpty()) {
-          return result;
+        Change change = new Change(current.state, current.point, random);
+        Sent<T> sent = new Sent<>(decide.apply(change), current.point, change.entries());
+        if (sent.entries.isEmpty()) {
+          return sent.result;
         }
         requireRoom(change);
         log.prepareWrite(deadline);
-        if (!current.point.equals(ReadPoint.NO_TOPIC)
-            && append(current.point, change, deadline, () -> unconfirmed.add(0, result))) {
-          remember(current, change);
-          return result;
+        if (!current.point.equals(ReadPoint.NO_TOPIC)) {
+          unconfirmed.add(sent);
+          if (log.append(current.point, sent.entries, deadline)) {
+            remember(current, change);
+            return sent.result;
+          }
+          unconfirmed.remove(unconfirmed.size() - 1);
         }
       }
       throw new IOException("other changes kept coming first");
@@ -141,14 +145,16 @@ public final class SchemaStore {
     }
   }
 
-  private boolean append(ReadPoint point, Change change, Deadline deadline, Runnable ifUnknown)
-      throws IOException {
-    try {
-      return log.append(point, change.entries(), deadline);
-    } catch (IOException e) {
-      ifUnknown.run();
-      throw e;
+  /**
+   * A batch can be at one offset only. Deciding again would not do: it might delete the next
+   * "latest".
+   */
+  private boolean isCommitted(Sent<?> sent, ReadPoint now, Deadline deadline) throws IOException {
+    if (!now.topicId().equals(sent.point.topicId()) || now.endOffset() <= sent.point.endOffset()) {
+      return false;
     }
+    Page page = log.read(now, sent.point.endOffset(), -1, deadline);
+    return page != null && Collections.indexOfSubList(page.entries(), sent.entries) == 0;
   }
 
   /**
