@@ -38,6 +38,12 @@ public record Member(
     return members;
   }
 
+  /** Null unless the controller has admitted this node, or has taken its vote. */
+  public static @Nullable Member find(MetadataImage image, int id) {
+    ControllerRegistration stored = image.cluster().controllers().get(id);
+    return stored == null ? null : of(stored);
+  }
+
   private static Member of(ControllerRegistration stored) {
     return new Member(
         stored.id(),

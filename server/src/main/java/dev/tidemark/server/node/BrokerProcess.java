@@ -29,6 +29,7 @@ import dev.tidemark.server.fs.LogDirLock;
 import dev.tidemark.server.fs.OpenFiles;
 import dev.tidemark.server.fs.UsableLogDirs;
 import dev.tidemark.server.http.Route;
+import dev.tidemark.server.join.SpareAddress;
 import dev.tidemark.server.net.NativeLibraries;
 import dev.tidemark.server.net.NettyIo;
 import dev.tidemark.server.net.NettyShard;
@@ -105,6 +106,7 @@ public final class BrokerProcess {
   private volatile boolean stoppingShards;
   private @Nullable NodeNetwork network;
   private @Nullable SeparateClusterGuard peerGuard;
+  private @Nullable SpareAddress spareAddress;
   private String clusterId = "";
 
   private BrokerProcess(BrokerConfig config, Embedding embedding) {
@@ -316,6 +318,8 @@ public final class BrokerProcess {
     if (embedding.equals(Embedding.NONE)) {
       peerGuard = new SeparateClusterGuard(config, started);
       peerGuard.start(logDirs.get(0));
+      spareAddress = new SpareAddress(config, started, control, logDirs);
+      spareAddress.start();
     }
   }
 
@@ -487,11 +491,7 @@ public final class BrokerProcess {
    * If a step fails, threads, ports and locks are still released before the failure is thrown.
    */
   public void stop() throws IOException, InterruptedException {
-    List<Step> steps = new ArrayList<>();
-    steps.add(links::close);
-    if (peerGuard != null) {
-      steps.add(peerGuard::close);
-    }
+    List<Step> steps = stopsOfPeerCalls();
     steps.add(this::controlledShutdown);
     if (http != null) {
       steps.add(http::closeClients);
@@ -531,6 +531,19 @@ public final class BrokerProcess {
     }
   }
 
+  /** The first steps of any stop: they end the threads that call other nodes. */
+  private List<Step> stopsOfPeerCalls() {
+    List<Step> steps = new ArrayList<>();
+    steps.add(links::close);
+    if (peerGuard != null) {
+      steps.add(peerGuard::close);
+    }
+    if (spareAddress != null) {
+      steps.add(spareAddress::close);
+    }
+    return steps;
+  }
+
   private void addShardStops(List<Step> steps) {
     steps.add(monitoring::stopJmx);
     steps.add(() -> stoppingShards = true);
@@ -562,11 +575,7 @@ public final class BrokerProcess {
    */
   public void kill() throws IOException, InterruptedException {
     crash();
-    List<Step> steps = new ArrayList<>();
-    steps.add(links::close);
-    if (peerGuard != null) {
-      steps.add(peerGuard::close);
-    }
+    List<Step> steps = stopsOfPeerCalls();
     NodeNetwork sockets = network;
     if (sockets != null) {
       steps.add(sockets::closeClients);

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -43,6 +44,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 @Tag("cluster")
@@ -151,6 +154,33 @@ class NodeJoinTest {
           .all()
           .get();
       nodes.awaitVoters(admin, 1, 2, 3);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aSpareThatReturnsAtAnotherAddressStillGetsAVote(boolean isBroker) throws Exception {
+    nodes.startTogether(form(3), 1, 2, 3);
+    String join = "tidemark.join=" + nodes.controller(1);
+    String roles = "process.roles=controller" + (isBroker ? ",broker" : "");
+    IntFunction<String> at =
+        machine ->
+            "listeners="
+                + (isBroker ? "B://" + nodes.client(machine) + "," : "")
+                + "CONTROLLER://"
+                + nodes.controller(machine);
+    try (Admin admin = Admin.create(client(1))) {
+      nodes.awaitVoters(admin, 1, 2, 3);
+      nodes.start(4, join, roles, at.apply(4));
+      nodes.kill(4);
+      nodes.start(4, join, roles, at.apply(5));
+
+      admin
+          .removeRaftVoter(nodes.identity(3).nodeId(), nodes.identity(3).directoryId())
+          .all()
+          .get();
+
+      nodes.awaitVoters(admin, 1, 2, 4);
     }
   }
 
