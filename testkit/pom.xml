@@ -94,8 +94,8 @@
             <phase>prepare-package</phase>
             <goals><goal>unpack-dependencies</goal></goals>
             <configuration>
-              <!-- Of Kafka's broker, the engine uses only the package kafka.server.share. Of OpenTelemetry, Kafka uses only the metrics. -->
-              <excludes>%regex[kafka.(?!server.share).*[.]class],%regex[.*opentelemetry.proto.(collector|trace|logs|profiles).*],module-info.class,META-INF/versions/**,META-INF/maven/**/pom.xml,META-INF/native-image/**,META-INF/MANIFEST.MF,META-INF/*.SF,META-INF/*.DSA,META-INF/*.RSA,META-INF/services/java.security.Provider,META-INF/LICENSE*,META-INF/NOTICE*,LICENSE*,NOTICE*</excludes>
+              <!-- Of Kafka's broker, the engine uses only the package kafka.server.share. Of OpenTelemetry, Kafka uses only the metrics. Of the common protos, the registry reads only the sources under google/type. -->
+              <excludes>%regex[kafka.(?!server.share).*[.]class],%regex[com.google.(api|apps|cloud|geo|logging|longrunning|rpc|shopping|type)[/\\].*],%regex[google.(?!type).*[.]proto],%regex[.*[.]kotlin_(builtins|module)],%regex[.*opentelemetry.proto.(collector|trace|logs|profiles).*],module-info.class,META-INF/versions/**,META-INF/maven/**/pom.xml,META-INF/native-image/**,META-INF/MANIFEST.MF,META-INF/*.SF,META-INF/*.DSA,META-INF/*.RSA,META-INF/services/java.security.Provider,META-INF/LICENSE*,META-INF/NOTICE*,LICENSE*,NOTICE*</excludes>
               <outputDirectory>${project.build.outputDirectory}/tidemark-engine</outputDirectory>
             </configuration>
           </execution>
@@ -199,7 +199,7 @@
         <configuration>
           <parameter>
             <includes><include>dev.tidemark.testkit</include></includes>
-            <excludes><exclude>dev.tidemark.testkit.Tidemark#apply()</exclude></excludes>
+            <excludes><exclude>dev.tidemark.testkit.Tidemark#apply()</exclude><exclude>dev.tidemark.testkit.Tidemark#schemaRegistry()</exclude></excludes>
           </parameter>
         </configuration>
       </plugin>

@@ -12,6 +12,7 @@ import java.util.Map;
 record AnnotatedCluster(
     boolean inMemory,
     boolean http,
+    boolean schemaRegistry,
     boolean secure,
     List<String> users,
     int brokers,
@@ -27,6 +28,7 @@ record AnnotatedCluster(
     return new AnnotatedCluster(
         annotation.inMemory(),
         annotation.http(),
+        annotation.schemaRegistry(),
         annotation.secure() || annotation.users().length > 0,
         List.of(annotation.users()),
         annotation.brokers(),
@@ -48,6 +50,9 @@ record AnnotatedCluster(
             .racks(racks.toArray(String[]::new));
     if (http) {
       builder.http();
+    }
+    if (schemaRegistry) {
+      builder.schemaRegistry();
     }
     if (secure) {
       builder.secure(users.toArray(String[]::new));

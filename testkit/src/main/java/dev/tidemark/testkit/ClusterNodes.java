@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
@@ -37,6 +38,7 @@ final class ClusterNodes {
   private final ClusterLayout layout;
   private final boolean deletesRoot;
   private final List<Member> controllers;
+  private final @Nullable RegistryPort registry;
   private final Map<Integer, Member> brokers = new ConcurrentSkipListMap<>();
 
   /** The client id that last initialized each transactional id. Written by the brokers. */
@@ -47,6 +49,24 @@ final class ClusterNodes {
     this.layout = layout;
     this.deletesRoot = deletesRoot;
     this.controllers = layout.controllers();
+    this.registry =
+        layout.plan().configs().containsKey(Member.SCHEMAS_LISTENER)
+            ? new RegistryPort(this::schemasPort)
+            : null;
+  }
+
+  /** Null if the schema registry is off. */
+  @Nullable RegistryPort registry() {
+    return registry;
+  }
+
+  private int schemasPort() {
+    return brokers.values().stream()
+        .map(Member::awake)
+        .filter(Objects::nonNull)
+        .mapToInt(EngineNode::schemasPort)
+        .findFirst()
+        .orElse(0);
   }
 
   void start() throws IOException, InterruptedException {
@@ -259,6 +279,9 @@ final class ClusterNodes {
    * data is deleted, the nodes are killed instead of shut down.
    */
   void close() throws IOException, InterruptedException {
+    if (registry != null) {
+      registry.close();
+    }
     // Crash all nodes at once, or the surviving ones would log the loss of the others.
     if (deletesRoot) {
       brokers.values().forEach(Member::crash);

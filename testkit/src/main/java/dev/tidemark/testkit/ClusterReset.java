@@ -58,9 +58,12 @@ record ClusterReset(
    * Returns the node's topics, which include groups and transactions. One may appear late, if its
    * creation was under way.
    */
-  private static Set<String> deleteTopics(EngineNode node, Set<String> deleted)
+  private Set<String> deleteTopics(EngineNode node, Set<String> deleted)
       throws IOException, InterruptedException {
-    Set<String> topics = node.topics();
+    Set<String> topics = new HashSet<>(node.topics());
+    if (nodes.registry() != null) {
+      topics.remove("_schemas"); // serializers cache its ids
+    }
     Set<String> others = new HashSet<>(topics);
     others.removeAll(deleted);
     if (deleted.addAll(others)) {

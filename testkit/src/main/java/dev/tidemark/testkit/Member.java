@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** A node of a cluster, running or not. It keeps the port of its first start. */
 final class Member {
   static final String HTTP_LISTENER = "tidemark.http.listener";
+  static final String SCHEMAS_LISTENER = "tidemark.schemas.listener";
 
   /** A secured broker's first listener, with mutual TLS, for other nodes and the testkit. */
   static final String NODES = "NODES";
@@ -29,7 +30,7 @@ final class Member {
   private final Map<String, Integer> extraListeners = new LinkedHashMap<>();
   private int port;
   private int httpPort;
-  private @Nullable EngineNode node;
+  private volatile @Nullable EngineNode node;
 
   /**
    * Creates a node without starting it.

@@ -21,6 +21,7 @@ import org.springframework.util.ClassUtils;
  */
 final class SpringContexts implements ContextCustomizerFactory {
   private static final String NAME = TidemarkCluster.class.getName();
+  private static final String REGISTRY_URL = "schema.registry.url";
 
   /** The configs of each of these take precedence over {@code spring.kafka.bootstrap-servers}. */
   private static final List<String> CLIENTS =
@@ -79,6 +80,13 @@ final class SpringContexts implements ContextCustomizerFactory {
               "spring.embedded.kafka.brokers",
               "spring.cloud.stream.kafka.binder.brokers")
           .forEach(key -> properties.put(key, servers));
+      if (configs.get(REGISTRY_URL) instanceof String url) {
+        Stream.of(
+                "",
+                "spring.cloud.stream.kafka.binder.configuration.",
+                "spring.cloud.stream.kafka.streams.binder.configuration.")
+            .forEach(prefix -> properties.put(prefix + REGISTRY_URL, url));
+      }
       environment.getPropertySources().addFirst(new MapPropertySource(NAME, properties));
       // A listener would otherwise miss the records that a test sends before it has joined.
       environment

@@ -67,6 +67,9 @@ public @interface Tidemark {
   /** Whether the brokers serve HTTP; see {@link TidemarkCluster#httpUrl}. */
   boolean http() default false;
 
+  /** Whether the brokers run a schema registry; see {@link TidemarkCluster#schemaRegistryUrl}. */
+  boolean schemaRegistry() default false;
+
   /**
    * Whether the cluster requires TLS, authentication and ACLs; see {@link
    * TidemarkClusterBuilder#secure}.

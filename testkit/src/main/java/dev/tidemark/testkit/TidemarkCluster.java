@@ -1,6 +1,7 @@
 package dev.tidemark.testkit;
 
 import dev.tidemark.testkit.spi.DeclaredFile;
+import dev.tidemark.testkit.spi.Engine;
 import dev.tidemark.testkit.spi.EngineNode;
 import dev.tidemark.testkit.spi.RequestFault;
 import dev.tidemark.testkit.spi.WithContent;
@@ -70,9 +71,7 @@ public final class TidemarkCluster implements AutoCloseable {
    * TidemarkClusterBuilder#secure} cluster, the trust store and the login of the super user.
    */
   public Map<String, Object> clientProps() {
-    return nodes.layout().isSecure()
-        ? clientProps("admin")
-        : new HashMap<>(Map.of("bootstrap.servers", bootstrapServers()));
+    return nodes.layout().isSecure() ? clientProps("admin") : clientProps(Map.of());
   }
 
   /**
@@ -84,9 +83,39 @@ public final class TidemarkCluster implements AutoCloseable {
       throw new IllegalStateException(
           "The cluster has no users. Use builder().secure(...) or @Tidemark(secure = true).");
     }
-    Map<String, Object> config = new HashMap<>(nodes.layout().clientConfigs(user));
+    return clientProps(nodes.layout().clientConfigs(user));
+  }
+
+  private Map<String, Object> clientProps(Map<String, String> login) {
+    Map<String, Object> config = new HashMap<>(login);
     config.put("bootstrap.servers", bootstrapServers());
+    if (nodes.registry() != null) {
+      config.putAll(EngineLoader.engine().registryConfigs(schemaRegistryUrl(), login));
+    }
     return config;
+  }
+
+  /**
+   * The schema registry's URL, which works while any broker runs. Needs {@link
+   * TidemarkClusterBuilder#schemaRegistry}.
+   */
+  public String schemaRegistryUrl() {
+    RegistryPort port = nodes.registry();
+    if (port == null) {
+      throw new IllegalStateException(
+          "The schema registry is off. Use builder().schemaRegistry() or @Tidemark(schemaRegistry = true).");
+    }
+    return port.url();
+  }
+
+  /** Turns values that start with a schema's id into JSON, in any of the registry's formats. */
+  public Decoder<String> schemaDecoder() {
+    Engine engine = EngineLoader.engine();
+    Map<String, String> login =
+        nodes.layout().isSecure() ? nodes.layout().clientConfigs("admin") : Map.of();
+    Function<byte[], String> decoder =
+        engine.schemaDecoder(engine.registryConfigs(schemaRegistryUrl(), login));
+    return (topic, bytes) -> decoder.apply(bytes);
   }
 
   /**
@@ -111,9 +140,9 @@ public final class TidemarkCluster implements AutoCloseable {
    * Resets the cluster to its initial state, for the next test. Ends all faults and holds, and
    * restarts stopped nodes. Removes added brokers, topics, groups, transactions and lost tails, and
    * creates the initial topics again. The brokers' {@link #time} returns to the real time. Changed
-   * configs are not reverted. Clients' requests wait meanwhile. Under {@link Tidemark}, a Spring
-   * application's clients are restarted; close other consumers first, since they keep their
-   * positions.
+   * configs are not reverted, and registered schemas stay. Clients' requests wait meanwhile. Under
+   * {@link Tidemark}, a Spring application's clients are restarted; close other consumers first,
+   * since they keep their positions.
    */
   public void reset() {
     new ClusterReset(this, nodes, disruptions, lifecycle).run(pausedDuringResets);

@@ -158,6 +158,14 @@ public final class TidemarkClusterBuilder {
   }
 
   /**
+   * Turns the schema registry on; see {@link TidemarkCluster#schemaRegistryUrl}. {@link
+   * TidemarkCluster#clientProps()} and Spring's clients then name it.
+   */
+  public TidemarkClusterBuilder schemaRegistry() {
+    return setting(Member.SCHEMAS_LISTENER, "127.0.0.1:0");
+  }
+
+  /**
    * Requires TLS, a SCRAM-SHA-512 login and ACLs on all listeners. Creates a certificate, the super
    * user {@code admin}, and the given users, who start without ACLs. {@link
    * TidemarkCluster#clientProps} returns each user's client configs; injected clients and {@link

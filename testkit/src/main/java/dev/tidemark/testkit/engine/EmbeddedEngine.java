@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Runs the production broker in this process. */
@@ -135,5 +136,15 @@ public final class EmbeddedEngine implements Engine {
     disks.keySet().removeIf(disk -> disk.startsWith(dir));
     secured.keySet().removeIf(directory -> directory.startsWith(dir.toAbsolutePath()));
     FileDirectory.deleteAll(dir);
+  }
+
+  @Override
+  public Map<String, String> registryConfigs(String url, Map<String, String> clientConfigs) {
+    return EmbeddedSchemas.configs(url, clientConfigs);
+  }
+
+  @Override
+  public Function<byte[], String> schemaDecoder(Map<String, String> configs) {
+    return EmbeddedSchemas.decoder(configs);
   }
 }

@@ -57,6 +57,11 @@ final class EmbeddedNode implements EngineNode {
   }
 
   @Override
+  public int schemasPort() {
+    return process.schemasPort();
+  }
+
+  @Override
   public void leave() throws IOException, InterruptedException {
     process.controlledShutdown();
   }

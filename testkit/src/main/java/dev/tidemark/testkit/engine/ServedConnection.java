@@ -15,7 +15,8 @@ import java.util.regex.Pattern;
  * of clients. Requests of other nodes and of the testkit are only counted.
  */
 final class ServedConnection extends ForwardingConnection {
-  private static final Pattern INTERNAL = Pattern.compile("(broker|raft)-\\d+(-.*)?");
+  private static final Pattern INTERNAL =
+      Pattern.compile("(broker|raft)-\\d+(-.*)?|tidemark-schemas.*");
 
   private final ServedRequests served;
   private final Lane inbound;

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /** Starts nodes. Thread-safe. */
 public interface Engine {
@@ -52,6 +53,20 @@ public interface Engine {
    * @throws IllegalArgumentException if it cannot be read, or has a mistake
    */
   DeclaredFile readDeclared(Path file);
+
+  /**
+   * What Confluent's serializers need to use this registry with a client's SASL login, if it has
+   * one.
+   */
+  Map<String, String> registryConfigs(String url, Map<String, String> clientConfigs);
+
+  /**
+   * Returns a function from a key or value to its JSON, which throws {@link
+   * IllegalArgumentException} with the reason.
+   *
+   * @param configs from {@link #registryConfigs}
+   */
+  Function<byte[], String> schemaDecoder(Map<String, String> configs);
 
   /** Returns a warning for each key that is neither a Tidemark nor a Kafka config. */
   List<String> unknownKeys(Map<String, String> configs);

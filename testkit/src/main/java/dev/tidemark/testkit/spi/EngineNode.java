@@ -18,6 +18,9 @@ public interface EngineNode {
   /** The port of its HTTP listener; 0 without one. */
   int httpPort();
 
+  /** The port of its schema registry; 0 without one. */
+  int schemasPort();
+
   /**
    * Runs the controlled shutdown, the first part of {@link #stop}, while the controller is still
    * running.
