@@ -30,6 +30,7 @@ import dev.tidemark.cli.quota.QuotaCommand;
 import dev.tidemark.cli.records.ConsumeCommand;
 import dev.tidemark.cli.records.FenceCommand;
 import dev.tidemark.cli.records.ProduceCommand;
+import dev.tidemark.cli.schema.SchemaCommand;
 import dev.tidemark.cli.topic.TopicCommand;
 import dev.tidemark.cli.transaction.TransactionCommand;
 import dev.tidemark.cli.user.UserCommand;
@@ -58,6 +59,7 @@ final class RootCommand implements Runnable {
           TopicCommand.class,
           ProduceCommand.class,
           ConsumeCommand.class,
+          SchemaCommand.class,
           FenceCommand.class,
           GroupCommand.class,
           TransactionCommand.class,

@@ -10,7 +10,9 @@ import dev.tidemark.cli.dev.DevOptions;
 import dev.tidemark.cli.dev.DevRun;
 import dev.tidemark.cli.node.ServerOptions;
 import dev.tidemark.cli.node.ServerRun;
+import dev.tidemark.cli.schema.RegistryOptions;
 import dev.tidemark.config.NearestName;
+import dev.tidemark.schemas.RegistryException;
 import dev.tidemark.server.ServerLogging;
 import dev.tidemark.server.net.NameCache;
 import java.util.List;
@@ -122,7 +124,9 @@ public final class Tidemark {
         .orElse(
             failure instanceof CommandException known
                 ? known
-                : CommandException.failed(FailureText.of(failure)));
+                : failure instanceof RegistryException registry
+                    ? RegistryOptions.failed(registry)
+                    : CommandException.failed(FailureText.of(failure)));
   }
 
   private static String usageErrorText(CommandLine.ParameterException error) {

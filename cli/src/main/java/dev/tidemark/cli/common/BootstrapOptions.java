@@ -96,7 +96,8 @@ public final class BootstrapOptions {
     return variable("TIDEMARK_BOOTSTRAP_SERVER", "localhost:9092");
   }
 
-  private Map<String, String> configs() throws CommandException {
+  /** The contents of {@code --command-config}. */
+  public Map<String, String> configs() throws CommandException {
     if (configs == null) {
       String file = commandConfig != null ? commandConfig : variable("TIDEMARK_COMMAND_CONFIG", "");
       try {

@@ -31,7 +31,7 @@ public record DevOptions(
     @Nullable String follow,
     @Nullable String apply,
     Map<String, String> overrides) {
-  static final int DEFAULT_PORT = 9092;
+  public static final int DEFAULT_PORT = 9092;
 
   /** Parses the common options without picocli. Returns null for any other option or syntax. */
   public static @Nullable DevOptions parsePlain(List<String> args) {

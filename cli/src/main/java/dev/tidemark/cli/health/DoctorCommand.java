@@ -49,11 +49,13 @@ public final class DoctorCommand implements Callable<Integer> {
     WaitNotice notice = WaitNotice.start(bootstrap.calls());
     try (notice) {
       Caller caller = bootstrap.caller();
+      ClusterCalls calls = bootstrap.calls();
       List<HostPort> servers = bootstrap.allServers();
       // Beside the survey, so that a server that hangs costs its timeout only once.
       var separate =
           ClusterCalls.async(() -> BootstrapChecks.run(caller, servers, bootstrap::asOption));
-      Diagnosis ofOne = Doctor.diagnose(bootstrap.calls()).withOptions(bootstrap.asOption());
+      Diagnosis ofOne =
+          SchemaChecks.addTo(Doctor.diagnose(calls), calls).withOptions(bootstrap.asOption());
       everything = separate.join().map(ofOne::withFirst).orElse(ofOne);
     }
     Diagnosis shown = all || failOn == Severity.INFO ? everything : everything.withoutInfo();

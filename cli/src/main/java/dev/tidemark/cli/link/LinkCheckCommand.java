@@ -8,11 +8,13 @@ import dev.tidemark.cli.common.OutputOptions;
 import dev.tidemark.cli.common.TextTable;
 import dev.tidemark.link.SyncStatus;
 import dev.tidemark.metadata.LinkConfig;
+import dev.tidemark.metadata.SchemasTopic;
 import dev.tidemark.server.diagnosis.Phrases;
 import dev.tidemark.server.link.Calls;
 import dev.tidemark.server.link.GroupOffsets;
 import dev.tidemark.server.link.TopicFacts;
 import dev.tidemark.server.link.TopicSync;
+import dev.tidemark.server.registry.TopicAudit;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -121,6 +123,9 @@ final class LinkCheckCommand extends AdminCommand {
     problems.addAll(plan.problems());
     checkFormatsAndFence(other, plan.originals());
     checkLogs(link, local, other, partitions);
+    if (topics.contains(SchemasTopic.NAME)) {
+      checkSchemas(other);
+    }
     var offsets = other.offsets().read(other.offsets().groups(link.groups()), topics, false);
     Long bytes = size(other, partitions);
     long brokers = local.calls().brokers().stream().filter(one -> !one.isFenced()).count();
@@ -138,6 +143,16 @@ final class LinkCheckCommand extends AdminCommand {
         LeftBehind.find(link, local, other, plan, topics),
         notes,
         problems);
+  }
+
+  private void checkSchemas(Site other) {
+    try {
+      new TopicAudit(other.calls())
+          .ofAll()
+          .forEach(one -> notes.add("For the built-in schema registry: " + one));
+    } catch (IOException e) {
+      notes.add("The schemas were not checked: " + FailureText.clause(e) + ".");
+    }
   }
 
   private void checkFormatsAndFence(Site other, List<TopicFacts> originals)

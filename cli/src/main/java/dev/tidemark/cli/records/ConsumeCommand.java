@@ -118,6 +118,7 @@ public final class ConsumeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandException {
     validateArguments();
+    lines.decoding.connect(bootstrap);
     if (shareGroup != null) {
       return readAsQueue(shareGroup);
     }

@@ -13,6 +13,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of {@code produce} that turn a line into a record. */
@@ -52,6 +53,8 @@ final class InputLines {
       description = "A header for every record; may be repeated.")
   List<String> headerTexts = new ArrayList<>();
 
+  @Mixin InputSchemas schemas = new InputSchemas();
+
   private final List<Header> headers = new ArrayList<>();
   private boolean hasWarned;
 
@@ -71,6 +74,10 @@ final class InputLines {
       throw CommandException.usage(
           "--key-separator and --tombstones apply to text; in JSON, give \"key\", and \"value\": null for a tombstone");
     }
+    if (schemas.keySubject != null && format == Format.TEXT && keySeparator == null) {
+      throw CommandException.usage(
+          "--key-schema needs --key-separator or --format json, since records have no key otherwise");
+    }
     if (tombstones && keySeparator == null) {
       throw CommandException.usage(
           "--tombstones needs --key-separator, to say which key to delete");
@@ -87,10 +94,14 @@ final class InputLines {
     if (format == Format.JSON) {
       return isBlank(line)
           ? null
-          : warnOfSeconds(JsonLine.parse(line, topic, partition, partitionsByKey, headers));
+          : warnOfSeconds(
+              JsonLine.parse(line, topic, partition, partitionsByKey, headers, schemas));
     }
     if (keySeparator == null) {
-      return new ProducerRecord<>(topic, partition, (byte[]) null, line, headers);
+      return schemas.encodes("value") && isBlank(line)
+          ? null
+          : new ProducerRecord<>(
+              topic, partition, (byte[]) null, schemas.encode("value", line), headers);
     }
     byte[] separator = keySeparator.getBytes(UTF_8);
     int at = indexOf(line, separator);
@@ -108,8 +119,8 @@ final class InputLines {
     return new ProducerRecord<>(
         topic,
         partition,
-        Arrays.copyOf(line, at),
-        tombstones && value.length == 0 ? null : value,
+        schemas.encode("key", Arrays.copyOf(line, at)),
+        tombstones && value.length == 0 ? null : schemas.encode("value", value),
         headers);
   }
 

@@ -14,6 +14,8 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import dev.tidemark.cli.common.JsonBytes;
+import dev.tidemark.cli.schema.DecodeOptions;
+import dev.tidemark.schemas.codec.RecordCodec;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -39,7 +41,10 @@ final class JsonLine {
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           .build();
 
-  /** The topic and offset say where a record was read, and have no effect on a write. */
+  /**
+   * The topic, offset, schemas and errors describe a record that was read, and have no effect on a
+   * write.
+   */
   private static final Set<String> FIELDS =
       Set.of(
           "topic",
@@ -48,8 +53,14 @@ final class JsonLine {
           "timestamp",
           "key",
           "keyBase64",
+          "keyJson",
+          "keySchema",
+          "keyError",
           "value",
           "valueBase64",
+          "valueJson",
+          "valueSchema",
+          "valueError",
           "headers");
 
   private static final Set<String> HEADER_FIELDS = Set.of("key", "value", "valueBase64");
@@ -59,14 +70,15 @@ final class JsonLine {
 
   private JsonLine() {}
 
-  static byte[] format(ConsumerRecord<byte[], byte[]> record) throws IOException {
+  static byte[] format(ConsumerRecord<byte[], byte[]> record, DecodeOptions decoding)
+      throws IOException {
     Map<String, @Nullable Object> document = new LinkedHashMap<>();
     document.put("topic", record.topic());
     document.put("partition", record.partition());
     document.put("offset", record.offset());
     document.put("timestamp", record.timestamp() < 0 ? null : record.timestamp());
-    JsonBytes.put(document, "key", wrap(record.key()));
-    JsonBytes.put(document, "value", wrap(record.value()));
+    decoding.put(document, "key", record.key(), RecordLines.headersOf(record));
+    decoding.put(document, "value", record.value(), RecordLines.headersOf(record));
     List<Object> headers = new ArrayList<>();
     record.headers().forEach(one -> headers.add(JsonBytes.header(one.key(), wrap(one.value()))));
     document.put("headers", headers);
@@ -83,9 +95,10 @@ final class JsonLine {
       String topic,
       @Nullable Integer partition,
       boolean byKey,
-      List<Header> extraHeaders)
+      List<Header> extraHeaders,
+      InputSchemas schemas)
       throws InvalidLineException {
-    JsonNode record = read(line);
+    JsonNode record = read(line, schemas);
     requireObject(record, FIELDS, SHAPE);
     // A forgotten value must not delete its key.
     if (!record.has("value") && !record.has("value" + BASE64)) {
@@ -98,12 +111,12 @@ final class JsonLine {
         topic,
         partition != null || byKey || named == null ? partition : Integer.valueOf(named.intValue()),
         number(record, "timestamp", Long.MAX_VALUE, "whole milliseconds since 1970"),
-        bytes(record, "key"),
-        bytes(record, "value"),
+        content(record, "key", headers, schemas),
+        content(record, "value", headers, schemas),
         headers);
   }
 
-  private static JsonNode read(byte[] line) throws InvalidLineException {
+  private static JsonNode read(byte[] line, InputSchemas schemas) throws InvalidLineException {
     try (JsonParser parser = MAPPER.createParser(line)) {
       // Jackson would also read UTF-16, which has no byte offsets.
       if (parser.nextToken() != JsonToken.START_OBJECT
@@ -113,7 +126,17 @@ final class JsonLine {
       ObjectNode record = MAPPER.createObjectNode();
       for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
         JsonToken token = parser.nextToken();
-        if ((name.equals("key") || name.equals("value")) && token.isStructStart()) {
+        String part = name.replaceFirst("^(key|value)Json$", "$1");
+        if (record.has(part)) {
+          throw new InvalidLineException(
+              "has both " + part + " and " + part + "Json", "give one of them");
+        }
+        if (!part.equals(name) && !schemas.encodes(part)) {
+          throw new InvalidLineException("has " + name, "give --" + part + "-schema to encode it");
+        }
+        if (schemas.encodes(part)) {
+          record.put(part, token == JsonToken.VALUE_NULL ? null : jsonText(parser, line));
+        } else if ((name.equals("key") || name.equals("value")) && token.isStructStart()) {
           record.put(name, source(parser, line));
         } else {
           record.set(name, MAPPER.readTree(parser));
@@ -130,6 +153,27 @@ final class JsonLine {
               : e.getMessage();
       throw new InvalidLineException("is not valid JSON: " + quoted(String.valueOf(reason)), SHAPE);
     }
+  }
+
+  private static String jsonText(JsonParser parser, byte[] line) throws IOException {
+    if (parser.currentToken().isStructStart()) {
+      return source(parser, line);
+    }
+    return parser.hasToken(JsonToken.VALUE_STRING)
+        ? new TextNode(parser.getText()).toString()
+        : parser.getText();
+  }
+
+  /** Bytes in Base64 are written as they are. */
+  private static byte @Nullable [] content(
+      JsonNode record, String part, List<Header> headers, InputSchemas schemas)
+      throws InvalidLineException {
+    if (!schemas.encodes(part) || !record.hasNonNull(part)) {
+      return bytes(record, part);
+    }
+    // Consumers would prefer the id in that header to the one that the encoder writes.
+    headers.removeIf(header -> header.key().equals(RecordCodec.idHeaderOf(part)));
+    return schemas.encode(part, bytes(record, part));
   }
 
   /** The text of an object or array as it is: parsing and printing it could change its numbers. */

@@ -80,6 +80,7 @@ public final class ProduceCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandException, IOException, InterruptedException {
     validateArguments();
+    input.schemas.connect(bootstrap);
     Properties configs = producerConfigs();
     Admin admin = Admin.create(adminConfigs(configs));
     boolean waitsForIsr = configs.getProperty("acks", "").matches("all|-1");

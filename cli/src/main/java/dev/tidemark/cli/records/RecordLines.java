@@ -4,15 +4,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.OutputOptions.Format;
+import dev.tidemark.cli.schema.DecodeOptions;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.Locale;
+import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of {@code consume} that format a record as a line. */
@@ -50,6 +53,8 @@ final class RecordLines {
       description = "Print the timestamp in UTC and a tab, after the offset.")
   boolean printTimestamp;
 
+  @Mixin DecodeOptions decoding = new DecodeOptions();
+
   void validate() throws CommandException {
     if ("".equals(keySeparator)) {
       throw CommandException.usage("--key-separator is empty; leave it out to print values only");
@@ -63,7 +68,7 @@ final class RecordLines {
 
   void print(ConsumerRecord<byte[], byte[]> record, OutputStream out) throws IOException {
     if (format == Format.JSON) {
-      out.write(JsonLine.format(record));
+      out.write(JsonLine.format(record, decoding));
     } else {
       printText(record, out);
     }
@@ -91,10 +96,15 @@ final class RecordLines {
       out.write('\t');
     }
     if (keySeparator != null) {
-      out.write(orNull(record.key()));
+      out.write(orNull(decoding.bytes("key", record.key(), headersOf(record))));
       out.write(keySeparator.getBytes(UTF_8));
     }
-    out.write(orNull(record.value()));
+    out.write(orNull(decoding.bytes("value", record.value(), headersOf(record))));
+  }
+
+  static DecodeOptions.Headers headersOf(ConsumerRecord<byte[], byte[]> record) {
+    return key ->
+        Optional.ofNullable(record.headers().lastHeader(key)).map(Header::value).orElse(null);
   }
 
   private static byte[] orNull(byte @Nullable [] bytes) {

@@ -3,14 +3,18 @@ package dev.tidemark.cli.topic;
 import dev.tidemark.cli.cluster.Topics;
 import dev.tidemark.cli.common.AdminCommand;
 import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.metadata.SchemasTopic;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.internals.Topic;
 import picocli.CommandLine.Command;
@@ -40,6 +44,25 @@ final class TopicDeleteCommand extends AdminCommand {
     }
   }
 
+  private void requireNoManagedSchemas(Admin admin) throws CommandException, InterruptedException {
+    if (internal || !names.contains(SchemasTopic.NAME)) {
+      return;
+    }
+    var topic = new ConfigResource(ConfigResource.Type.TOPIC, SchemasTopic.NAME);
+    ConfigEntry managed;
+    try {
+      managed =
+          admin.describeConfigs(List.of(topic)).all().get().get(topic).get(SchemasTopic.MANAGED);
+    } catch (ExecutionException e) {
+      return; // the deletion reports a missing topic, and needs no DescribeConfigs
+    }
+    if (managed != null && Boolean.parseBoolean(managed.value())) {
+      throw CommandException.failed(
+          SchemasTopic.NAME
+              + " holds the registry's schemas, without which their records cannot be read; nothing was deleted; give --internal to delete it");
+    }
+  }
+
   @Override
   protected boolean needsController() {
     return true;
@@ -47,6 +70,7 @@ final class TopicDeleteCommand extends AdminCommand {
 
   @Override
   protected void run(Admin admin) throws CommandException, InterruptedException {
+    requireNoManagedSchemas(admin);
     Map<String, KafkaFuture<Void>> results = admin.deleteTopics(names).topicNameValues();
     List<String> deleted = new ArrayList<>();
     Set<String> denied = new TreeSet<>();

@@ -1,6 +1,7 @@
 package dev.tidemark.server.declared;
 
 import dev.tidemark.metadata.CommitConfig;
+import dev.tidemark.metadata.SchemasTopic;
 import dev.tidemark.protocol.TopicLink;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -94,9 +95,9 @@ public final class ClusterReader implements ClusterView {
         credentials.keySet(), iterations.size() == 1 ? iterations.iterator().next() : null, null);
   }
 
-  /** Whether the name is of the kind that brokers give their own topics. */
+  /** Whether the name is of the kind that brokers and schema registries give their own topics. */
   static boolean isSystemTopic(String name) {
-    return name.startsWith("__");
+    return name.startsWith("__") || name.equals(SchemasTopic.NAME);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.tidemark.server.declared;
 
 import dev.tidemark.metadata.CommitConfig;
+import dev.tidemark.metadata.SchemasTopic;
 import dev.tidemark.metadata.TidemarkTopicKeys;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -21,6 +22,7 @@ public record DeclaredTopic(
   /** Whether a link, a move, a restore or the controller sets this config, and never a file. */
   static boolean isManagedConfig(String key) {
     return TidemarkTopicKeys.isGuarded(key)
+        || key.equals(SchemasTopic.MANAGED)
         || key.equals(CommitConfig.DRAINING)
         || key.endsWith(".replication.throttled.replicas");
   }

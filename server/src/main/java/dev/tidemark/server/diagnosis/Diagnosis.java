@@ -4,6 +4,7 @@ import dev.tidemark.metadata.LastBackup;
 import dev.tidemark.server.contract.Finding;
 import dev.tidemark.server.contract.Finding.Severity;
 import dev.tidemark.server.contract.Tolerance;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,21 +39,45 @@ public record Diagnosis(
 
   /** Returns this diagnosis with a finding that outranks all others. */
   public Diagnosis withFirst(Finding first) {
-    Cause cause =
+    return with(first, 0, 0);
+  }
+
+  /** Returns this diagnosis with a finding after those that are at least as severe. */
+  public Diagnosis with(Finding added) {
+    return with(
+        added,
+        (int)
+            causes.stream()
+                .takeWhile(one -> one.severity().compareTo(added.severity()) <= 0)
+                .count(),
+        findings.size());
+  }
+
+  private Diagnosis with(Finding added, int causeIndex, int findingIndex) {
+    List<Cause> moreCauses = new ArrayList<>(causes);
+    moreCauses.add(
+        causeIndex,
         new Cause(
-            first.check(),
-            first.severity(),
-            first.subject(),
-            first.problem(),
-            first.remedy(),
-            first.command(),
-            List.of());
+            added.check(),
+            added.severity(),
+            added.subject(),
+            added.problem(),
+            added.remedy(),
+            added.command(),
+            List.of()));
+    List<Finding> moreFindings = new ArrayList<>(findings);
+    moreFindings.add(findingIndex, added);
+    return new Diagnosis(
+        brokers, partitions, moreCauses, moreFindings, unknown, tolerance, lastBackup);
+  }
+
+  public Diagnosis withUnknown(String gap) {
     return new Diagnosis(
         brokers,
         partitions,
-        Stream.concat(Stream.of(cause), causes.stream()).toList(),
-        Stream.concat(Stream.of(first), findings.stream()).toList(),
-        unknown,
+        causes,
+        findings,
+        Stream.concat(unknown.stream(), Stream.of(gap)).toList(),
         tolerance,
         lastBackup);
   }

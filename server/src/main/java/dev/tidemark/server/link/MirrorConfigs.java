@@ -1,5 +1,6 @@
 package dev.tidemark.server.link;
 
+import dev.tidemark.metadata.SchemasTopic;
 import dev.tidemark.protocol.TopicLink;
 import java.util.List;
 import java.util.Map;
@@ -103,6 +104,7 @@ final class MirrorConfigs {
     left.keySet().retainAll(original.explicitKeys());
     left.keySet().removeAll(copied(original, mirror).keySet());
     left.keySet().removeIf(key -> TopicLink.isLinkKey(key) || key.equals(TIMESTAMP_DIFFERENCE));
+    left.remove(SchemasTopic.MANAGED); // a promotion has the same effect
     left.remove(TopicFacts.MESSAGE_FORMAT); // there is only one format here
     if (mirror != null) {
       left.entrySet().removeAll(mirror.configs().entrySet());

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import dev.tidemark.schemas.codec.RecordCodec;
 import dev.tidemark.server.http.HttpException;
 import dev.tidemark.server.records.RecordSchemas.Encoder;
 import java.io.IOException;
@@ -107,6 +108,9 @@ final class ProduceBody {
     // Require an explicit value, so that a forgotten one does not become a tombstone in a compacted
     // topic.
     expect(value.present, "a value or valueBase64; null writes a tombstone");
+    // Consumers would prefer the id in such a header to the one that the encoder has written.
+    headers.removeIf(one -> key.isEncoded && one.key().equals(RecordCodec.idHeaderOf("key")));
+    headers.removeIf(one -> value.isEncoded && one.key().equals(RecordCodec.idHeaderOf("value")));
     return new SimpleRecord(timestampMs, key.bytes, value.bytes, headers.toArray(Header[]::new));
   }
 
@@ -134,6 +138,7 @@ final class ProduceBody {
   /** A key or value, given as text or in Base64. */
   private final class Content {
     private boolean present;
+    private boolean isEncoded;
     private byte @Nullable [] bytes;
 
     void read(@Nullable Encoder encoder) throws IOException {
@@ -148,6 +153,7 @@ final class ProduceBody {
           copyExactly(copy);
         }
         bytes = encoder.encode(text.toString());
+        isEncoded = true;
         encodedBytes += bytes.length;
         if (encodedBytes
             > RecordsJson.MAX_BATCH_BYTES) { // defaults can make a record far larger than its JSON

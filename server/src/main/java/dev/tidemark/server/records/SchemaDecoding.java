@@ -7,6 +7,7 @@ import dev.tidemark.schemas.codec.RecordCodec;
 import dev.tidemark.server.http.HttpCall;
 import dev.tidemark.server.registry.NodeRegistry;
 import java.io.IOException;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,10 +69,15 @@ public final class SchemaDecoding {
       chars += decoded.content().json().length();
       if (writesText) {
         json.writeStringField(name, decoded.content().json());
-        decoded.writeSchema(json, name);
       } else {
-        decoded.writeFields(json, name);
+        json.writeFieldName(name + "Json");
+        json.writeRawValue(decoded.content().json());
       }
+      json.writeObjectFieldStart(name + "Schema");
+      for (Map.Entry<String, Object> field : decoded.schemaFields().entrySet()) {
+        json.writeObjectField(field.getKey(), field.getValue());
+      }
+      json.writeEndObject();
       return true;
     } catch (RegistryException e) {
       if (e.error() == RegistryError.UNAVAILABLE) {

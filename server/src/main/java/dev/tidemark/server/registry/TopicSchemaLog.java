@@ -8,9 +8,10 @@ import static org.apache.kafka.common.protocol.Errors.NONE;
 
 import dev.tidemark.metadata.InterBrokerListener;
 import dev.tidemark.metadata.LinkConfig;
-import dev.tidemark.protocol.FetchedPartitionData;
+import dev.tidemark.metadata.SchemasTopic;
 import dev.tidemark.protocol.field.ExpectedEnd;
 import dev.tidemark.protocol.field.PrivateName;
+import dev.tidemark.protocol.field.RestoreField;
 import dev.tidemark.schemas.RegistryError;
 import dev.tidemark.schemas.store.Deadline;
 import dev.tidemark.schemas.store.SchemaLog;
@@ -18,8 +19,6 @@ import dev.tidemark.server.call.Caller;
 import dev.tidemark.server.http.LocalBroker;
 import dev.tidemark.server.http.LocalConnection;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.Uuid;
@@ -36,12 +35,9 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.Record;
-import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
-import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.BrokerRegistration;
@@ -52,7 +48,6 @@ import org.jspecify.annotations.Nullable;
 final class TopicSchemaLog implements SchemaLog, AutoCloseable {
   private static final int LIST_OFFSETS_VERSION = 7;
   private static final int FETCH_VERSION = 13;
-  private static final int FETCH_BYTES = 1 << 20;
 
   /** A silent leader is given up after this long, since the metadata may name another by then. */
   private static final int CALL_TIMEOUT_MS = 3_000;
@@ -84,6 +79,9 @@ final class TopicSchemaLog implements SchemaLog, AutoCloseable {
     if (known == null) {
       return ReadPoint.NO_TOPIC;
     }
+    if (!SchemasTopic.configs(image).getOrDefault(RestoreField.CONFIG, "").isBlank()) {
+      throw new IOException("it is being restored"); // a part of it would make schemas seem missing
+    }
     int epoch = requireNonNull(known.partitions().get(0)).leaderEpoch;
     // A mirror's read point would need its source, which is down when the mirror matters most.
     boolean isMirror = LinkConfig.ofTopic(image, TOPIC).isMirror();
@@ -102,7 +100,7 @@ final class TopicSchemaLog implements SchemaLog, AutoCloseable {
             .setCurrentLeaderEpoch(point.leaderEpoch())
             .setFetchOffset(offset)
             .setLastFetchedEpoch(lastEpoch)
-            .setPartitionMaxBytes(FETCH_BYTES);
+            .setPartitionMaxBytes(FetchedPages.FETCH_BYTES);
     var request = new FetchRequestData();
     request.topics().add(new FetchTopic().setTopicId(id).setPartitions(List.of(position)));
     var response = (FetchResponseData) call(id, CLIENT_ID, request, FETCH_VERSION, deadline);
@@ -120,15 +118,7 @@ final class TopicSchemaLog implements SchemaLog, AutoCloseable {
       return new Page(List.of(), startOffset(point, deadline), -1, true);
     }
     check(data.errorCode(), null);
-    Page page =
-        pageOf(
-            requireNonNullElse(FetchedPartitionData.recordsOf(data), ByteBuffer.allocate(0)),
-            offset,
-            lastEpoch);
-    // Compaction can remove whole batches at the end, and a Fetch then returns nothing.
-    return page.nextOffset() == offset && offset < Math.min(point.endOffset(), data.highWatermark())
-        ? new Page(List.of(), Math.min(point.endOffset(), data.highWatermark()), lastEpoch, true)
-        : page;
+    return FetchedPages.of(data, offset, lastEpoch);
   }
 
   private long startOffset(ReadPoint point, Deadline deadline) throws IOException {
@@ -158,30 +148,6 @@ final class TopicSchemaLog implements SchemaLog, AutoCloseable {
     var result = response.topics().get(0).partitions().get(0);
     check(result.errorCode(), null);
     return result.offset();
-  }
-
-  private static Page pageOf(ByteBuffer batches, long offset, int lastEpoch) throws IOException {
-    List<Entry> entries = new ArrayList<>();
-    long next = offset;
-    int epoch = lastEpoch;
-    long seen = 0;
-    for (RecordBatch batch : MemoryRecords.readableRecords(batches).batches()) {
-      if (!batch.isValid()) {
-        throw new IOException(
-            "the batch at offset " + batch.baseOffset() + " is damaged; run 'tidemark verify'");
-      }
-      for (Record record : batch) {
-        seen += record.offset() >= offset ? 1 : 0;
-        if (record.offset() >= offset && record.hasKey() && !batch.isControlBatch()) {
-          entries.add(
-              new Entry(
-                  Utils.utf8(record.key()), record.hasValue() ? Utils.utf8(record.value()) : null));
-        }
-      }
-      next = batch.nextOffset();
-      epoch = batch.partitionLeaderEpoch();
-    }
-    return new Page(entries, next, epoch, seen < next - offset);
   }
 
   @Override

@@ -1,15 +1,18 @@
 package dev.tidemark.cli.backup.load;
 
 import dev.tidemark.cli.backup.store.SavedCluster;
+import dev.tidemark.cli.backup.store.SavedTopic;
 import dev.tidemark.cli.backup.transfer.ClusterAccess;
 import dev.tidemark.cli.backup.transfer.ClusterException;
 import dev.tidemark.cli.backup.transfer.Leaders;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.MetadataBootstrap;
+import dev.tidemark.metadata.SchemasTopic;
 import dev.tidemark.protocol.field.RestoreField;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -63,6 +66,7 @@ record RestorePlan(
     }
     if (!selection.isWhole()) {
       new TopicReaders(cluster, options, text).check(topics, saved.acls());
+      warnOfSchemas(cluster, selection, text);
     }
     // The groups of the original do not read a copy, and would lag in it for good.
     var originals = topics.stream().filter(one -> !one.topic().isRenamed()).toList();
@@ -79,6 +83,30 @@ record RestorePlan(
       }
     }
     return new RestorePlan(topics, brokers, metadata, groups, List.copyOf(leftOut), text);
+  }
+
+  /** A record has only its schema's id, which means nothing in another registry. */
+  private static void warnOfSchemas(ClusterAccess cluster, Selection selection, PlanText text)
+      throws ClusterException, InterruptedException {
+    String name = SchemasTopic.NAME;
+    Optional<SavedTopic> saved =
+        selection.generation().topics().stream()
+            .filter(one -> one.name().equals(name) && !one.wasDeleted())
+            .findFirst();
+    if (saved.isEmpty() || selection.topics().stream().anyMatch(one -> one.name().equals(name))) {
+      return;
+    }
+    if (!cluster.topicNames().contains(name)) {
+      text.warn("this cluster has no schemas. If the records use any, add --topic " + name);
+      return;
+    }
+    String clusterId =
+        cluster.retries.call(
+            "describe the cluster", () -> cluster.admin.describeCluster().clusterId().get());
+    if (!clusterId.equals(selection.generation().clusterId())) {
+      text.note(
+          "If the records use schemas, this cluster's registry must have those of the backup, under the same ids.");
+    }
   }
 
   private static void requireLevel(ClusterAccess cluster)

@@ -8,6 +8,7 @@ import dev.tidemark.cli.backup.transfer.ClusterException;
 import dev.tidemark.cli.backup.transfer.Leaders;
 import dev.tidemark.cli.backup.transfer.OffsetKind;
 import dev.tidemark.cli.backup.transfer.Retries;
+import dev.tidemark.metadata.SchemasTopic;
 import dev.tidemark.server.diagnosis.Phrases;
 import dev.tidemark.server.link.TopicFacts;
 import dev.tidemark.server.survey.HiddenTopics;
@@ -76,6 +77,8 @@ final class LogRanges implements AutoCloseable {
     awaitTransactions(read(OffsetKind.HIGH_WATERMARK, any -> true));
     Map<TopicPartition, Long> ends = read(OffsetKind.HIGH_WATERMARK, first::contains);
     ends.putAll(read(OffsetKind.HIGH_WATERMARK, name -> !first.contains(name)));
+    // Last of all, so that the backup has the schema of every record in it.
+    ends.putAll(read(OffsetKind.HIGH_WATERMARK, SchemasTopic.NAME::equals));
     return join(starts, ends, Map.of());
   }
 

@@ -1,0 +1,37 @@
+package dev.tidemark.cli.schema;
+
+import dev.tidemark.cli.common.BootstrapOptions;
+import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.cli.common.ExitCodes;
+import dev.tidemark.cli.common.OutputOptions;
+import dev.tidemark.cli.common.TextTable;
+import dev.tidemark.schemas.client.RegistryClient;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Mixin;
+
+/** A command that calls a schema registry, and no broker. */
+abstract class RegistryCommand implements Callable<Integer> {
+  @Mixin BootstrapOptions bootstrap = new BootstrapOptions();
+  @Mixin RegistryOptions registry = new RegistryOptions();
+  @Mixin OutputOptions output = new OutputOptions();
+
+  abstract void run(RegistryClient client) throws CommandException;
+
+  @Override
+  public Integer call() throws CommandException {
+    run(registry.client(bootstrap));
+    return ExitCodes.OK;
+  }
+
+  static String pathOf(String subject) throws CommandException {
+    if (subject.isEmpty() || subject.matches("\\.\\.?")) {
+      throw CommandException.usage(
+          "the subject is missing; a topic's values usually have the subject TOPIC-value");
+    }
+    return "/subjects/" + RegistryClient.encode(subject);
+  }
+
+  static void printLine(String text) {
+    System.out.println(TextTable.escape(text));
+  }
+}
