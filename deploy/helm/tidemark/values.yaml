@@ -109,6 +109,10 @@ restore:
   # Further options of 'tidemark restore'.
   args: []
 
+# The schema registry, at port 8081 of every pod. See docs/schemas.md.
+schemas:
+  enabled: false
+
 # A ServiceMonitor and the alert rules, for the Prometheus Operator.
 metrics:
   enabled: false

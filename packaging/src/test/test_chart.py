@@ -166,6 +166,16 @@ class ChartTest(unittest.TestCase):
             self.assertEqual(labels["a"], "b")
             self.assertEqual(selector.items() <= labels.items(), is_selected)
 
+    def test_the_schema_registry_listens_only_when_it_is_enabled(self) -> None:
+        for enabled in (False, True):
+            release = render(schemas={"enabled": enabled})
+            config = release["ConfigMap"]["data"]["tidemark-0.properties"]
+            self.assertEqual(
+                "tidemark.schemas.listener=0.0.0.0:8081" in config, enabled
+            )
+            ports = [port["port"] for port in release["Service"]["spec"]["ports"]]
+            self.assertEqual(8081 in ports, enabled)
+
     def test_an_old_image_gets_no_hooks_and_the_probe_that_it_has(self) -> None:
         for tag, path in (("0.2.0", "/readyz"), ("", "/syncz"), ("0.20.0", "/syncz")):
             release = render(image={"tag": tag})

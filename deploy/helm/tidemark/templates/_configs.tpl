@@ -24,6 +24,9 @@
   "authorizer.class.name" "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
   "super.users" (printf "User:%s" (join ";User:" (prepend .Values.scram.superUsers .Values.tls.subject)))) }}
 {{- end }}
+{{- if .Values.schemas.enabled }}
+{{- $_ := set $configs "tidemark.schemas.listener" "0.0.0.0:8081" }}
+{{- end }}
 {{- if .Values.external.type }}
 {{- $_ := set $configs "listener.security.protocol.map" (printf "%s,EXTERNAL:%s" (get $configs "listener.security.protocol.map") (ternary "PLAINTEXT" "SASL_SSL" .Values.plaintext)) }}
 {{- end }}

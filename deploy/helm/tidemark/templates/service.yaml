@@ -11,3 +11,6 @@ spec:
     - { name: controller, port: 9093 }
     - { name: nodes, port: 9094 }
     - { name: http, port: 9404 }
+{{- if .Values.schemas.enabled }}
+    - { name: schemas, port: 8081 }
+{{- end }}

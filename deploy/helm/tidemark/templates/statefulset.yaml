@@ -106,6 +106,9 @@ spec:
             - { name: controller, containerPort: 9093 }
             - { name: nodes, containerPort: 9094 }
             - { name: http, containerPort: 9404 }
+            {{- if .Values.schemas.enabled }}
+            - { name: schemas, containerPort: 8081 }
+            {{- end }}
             {{- if .Values.external.type }}
             - { name: external, containerPort: 9095 }
             {{- end }}

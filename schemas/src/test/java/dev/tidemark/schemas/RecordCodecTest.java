@@ -76,6 +76,7 @@ class RecordCodecTest {
 
     assertThat(encode(null, "{'n':1}")).isEqualTo(hex("00 00000001 00 0801"));
     assertThat(encode("B.C", "{'longName':'a'}")).isEqualTo(hex("00 00000001 040200 0a0161"));
+    assertThat(decode(hex("00 00000001 0801"))).as("without indexes").isEqualTo("{'n':1}");
     assertThat(decode(hex("00 00000001 00"))).isEqualTo("{'n':0}");
     assertThat(node.codec().decode(hex("0a0161"), header).content())
         .isEqualTo(new ParsedSchema.Content("{\"long_name\":\"a\"}", "p.B.C"));

@@ -11,6 +11,9 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import java.net.Socket;
+import java.net.URL;
+import dev.tidemark.schemas.store.SchemaLog;
 import com.tngtech.archunit.core.domain.AccessTarget;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -69,10 +72,11 @@ class ModulesTest {
       feature:     common
       group:       common cluster
       link:        common
-      losttail:    common cluster
+      schema:      common dev
+      losttail:    common cluster schema
       node:        common
       quota:       common
-      records:     common cluster
+      records:     common cluster schema
       topic:       common cluster move
       transaction: common cluster
       user:        common
@@ -88,7 +92,20 @@ class ModulesTest {
       health:      common cluster losttail
       verify:      common cluster health
       .:           common acl apply backup broker config dev failover feature group health link \
-                   losttail move node quorum quota records topic transaction user verify
+                   losttail move node quorum quota records schema topic transaction user verify
+      """;
+
+  private static final String SCHEMAS =
+      """
+      .:
+      format:   .
+      avro:     . format
+      json:     . format
+      protobuf: . format
+      codec:    . format avro json protobuf
+      store:    . format codec
+      rest:     . format codec store
+      client:   . codec rest
       """;
 
   private static final String SIM =
@@ -125,6 +142,20 @@ class ModulesTest {
         .should()
         .dependOnClassesThat(resideInAPackage("io.netty.."))
         .check(server);
+  }
+
+  @Test
+  void theRegistryIsLayeredAndKnowsNeitherTheServerNorASocket() {
+    JavaClasses schemas = moduleOf(SchemaLog.class);
+    requireTable(schemas, "dev.tidemark.schemas", SCHEMAS);
+    noClasses()
+        .that(not(resideInAPackage("..schemas.client")))
+        .should()
+        .dependOnClassesThat(
+            resideInAnyPackage("dev.tidemark.server..", "io.netty..", "java.net.http..")
+                .or(belongToAnyOf(URL.class, Socket.class)))
+        .because("no $ref or import is ever fetched")
+        .check(schemas);
   }
 
   @Test

@@ -99,6 +99,11 @@ public final class NodeUnderTest {
     return network.clients(id);
   }
 
+  /** The schema registry's port, as the latest start has printed it. */
+  int schemasPort() throws IOException {
+    return Integer.parseInt(log().substring(logBefore).replaceFirst("(?s).*schema registry port (\\d+).*", "$1"));
+  }
+
   /** The HTTP listener's host and port, once the latest start has printed them. */
   public Optional<String> httpAddress() throws IOException {
     Matcher port = HTTP_PORT.matcher(log().substring(logBefore));

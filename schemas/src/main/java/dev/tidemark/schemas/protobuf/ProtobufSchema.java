@@ -1,4 +1,5 @@
 package dev.tidemark.schemas.protobuf;
+import org.jspecify.annotations.Nullable;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
@@ -26,6 +27,8 @@ import java.util.Map;
 public final class ProtobufSchema implements ParsedSchema {
   /** An empty message takes two bytes in a record, and over a hundred in memory. */
   private static final int MAX_RECORD_BYTES = 256 << 10;
+
+  private static final int MIN_TAG_AS_LENGTH = 4;
 
   private final FileDescriptor file;
   private final FileDescriptorProto proto;
@@ -73,6 +76,10 @@ public final class ProtobufSchema implements ParsedSchema {
     }
     CodedInputStream in = CodedInputStream.newInstance(payload);
     Descriptor type = readType(in);
+    if (type == null) { // KafkaJS's client writes no indexes
+      in = CodedInputStream.newInstance(payload);
+      type = first();
+    }
     LimitedText json = new LimitedText();
     JsonFormat.printer()
         .usingTypeRegistry(types())
@@ -83,14 +90,21 @@ public final class ProtobufSchema implements ParsedSchema {
     return new Content(json.toString(), type.equals(first()) ? null : type.getFullName());
   }
 
-  /** A record starts with the path of indexes to its message. No index stands for the first. */
-  private Descriptor readType(CodedInputStream in) throws IOException {
-    Descriptor type = first();
+  /**
+   * A record starts with the path of indexes to its message, where an empty path stands for the
+   * first. Returns null for anything else: a field's tag would be a path of at least four.
+   */
+  private @Nullable Descriptor readType(CodedInputStream in) throws IOException {
+    int length = in.isAtEnd() ? -1 : in.readSInt32();
+    Descriptor type = length < 0 ? null : first();
     List<Descriptor> choices = file.getMessageTypes();
-    for (int left = in.readSInt32(); left > 0; left--) {
-      int index = in.readSInt32();
+    for (int i = 0; i < length; i++) {
+      int index = in.isAtEnd() ? -1 : in.readSInt32();
       if (index < 0 || index >= choices.size()) {
-        throw new IOException("it names a message that the schema lacks");
+        if (length < MIN_TAG_AS_LENGTH) {
+          throw new IOException("it names a message that the schema lacks");
+        }
+        return null;
       }
       type = choices.get(index);
       choices = type.getNestedTypes();
