@@ -169,7 +169,7 @@ class ChartTest(unittest.TestCase):
     def test_the_schema_registry_listens_only_when_it_is_enabled(self) -> None:
         for enabled in (False, True):
             release = render(schemas={"enabled": enabled})
-            config = release["ConfigMap"]["data"]["tidemark-0.properties"]
+            config = release["ConfigMap"]["data"]["a-tidemark-0.properties"]
             self.assertEqual(
                 "tidemark.schemas.listener=0.0.0.0:8081" in config, enabled
             )

@@ -101,7 +101,8 @@ public final class NodeUnderTest {
 
   /** The schema registry's port, as the latest start has printed it. */
   int schemasPort() throws IOException {
-    return Integer.parseInt(log().substring(logBefore).replaceFirst("(?s).*schema registry port (\\d+).*", "$1"));
+    return Integer.parseInt(
+        log().substring(logBefore).replaceFirst("(?s).*schema registry port (\\d+).*", "$1"));
   }
 
   /** The HTTP listener's host and port, once the latest start has printed them. */

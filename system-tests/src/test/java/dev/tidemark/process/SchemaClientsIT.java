@@ -1,12 +1,4 @@
 package dev.tidemark.process;
-import org.junit.jupiter.api.BeforeEach;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.ConcurrentHashMap;
-import org.junit.jupiter.api.AfterEach;
-import java.util.concurrent.ExecutorService;
-import org.apache.kafka.common.config.ConfigDef;
-import dev.tidemark.server.tls.CheckedEngineFactory;
-import java.util.concurrent.Executors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,6 +7,7 @@ import dev.tidemark.schemas.JsonText;
 import dev.tidemark.schemas.RegistryError;
 import dev.tidemark.schemas.RegistryException;
 import dev.tidemark.schemas.client.RegistryClient;
+import dev.tidemark.server.tls.CheckedEngineFactory;
 import dev.tidemark.testing.Await;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -22,8 +15,15 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigDef;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -49,9 +49,15 @@ class SchemaClientsIT {
     security = TestSecurity.create();
     cluster =
         NodeCluster.startSecured(
-            3, security, "tidemark.http.listener=127.0.0.1:0\ntidemark.schemas.listener=127.0.0.1:0\ngroup.initial.rebalance.delay.ms=0\noffsets.topic.num.partitions=1\n");
-    cluster.command("acl add --principal User:app --operation read,write --topic shop --prefixed").requireSuccess();
-    cluster.command("acl add --principal User:app --operation read --group shop --prefixed").requireSuccess();
+            3,
+            security,
+            "tidemark.http.listener=127.0.0.1:0\ntidemark.schemas.listener=127.0.0.1:0\ngroup.initial.rebalance.delay.ms=0\noffsets.topic.num.partitions=1\n");
+    cluster
+        .command("acl add --principal User:app --operation read,write --topic shop --prefixed")
+        .requireSuccess();
+    cluster
+        .command("acl add --principal User:app --operation read --group shop --prefixed")
+        .requireSuccess();
     cluster.awaitMetadata();
   }
 
@@ -88,18 +94,33 @@ class SchemaClientsIT {
     List<String> shown = new ArrayList<>();
     WRITERS.forEach(
         (topic, writers) -> {
-          for (String id : writers.stream().flatMap(one -> Stream.of(one + "-1", one + "-2")).toList()) {
-            writers.forEach(reader -> assertThat(read.get(reader).lines()).as(reader).contains(topic + " " + id));
+          for (String id :
+              writers.stream().flatMap(one -> Stream.of(one + "-1", one + "-2")).toList()) {
+            writers.forEach(
+                reader ->
+                    assertThat(read.get(reader).lines()).as(reader).contains(topic + " " + id));
             shown.add(topic + ":" + id);
           }
         });
-    shown.addAll(0, List.of("https://" + nodes.get(1).httpAddress().orElseThrow() + "/dashboard/", "app", TestSecurity.password("app")));
+    shown.addAll(
+        0,
+        List.of(
+            "https://" + nodes.get(1).httpAddress().orElseThrow() + "/dashboard/",
+            "app",
+            TestSecurity.password("app")));
     Browser.run("decoded.cjs", shown.toArray(String[]::new));
-    assertThat(cluster.command("consume shop-protobuf --from-beginning -e --decode --registry " + url(nodes.get(1))).requireSuccess().out())
+    assertThat(
+            cluster
+                .command(
+                    "consume shop-protobuf --from-beginning -e --decode --registry "
+                        + url(nodes.get(1)))
+                .requireSuccess()
+                .out())
         .contains("{\"id\":\"python-2\",\"note\":\"new\"}");
   }
 
-  private Map<String, String> runClients(List<NodeUnderTest> nodes, String action) throws Exception {
+  private Map<String, String> runClients(List<NodeUnderTest> nodes, String action)
+      throws Exception {
     List<String> urls = new ArrayList<>();
     for (NodeUnderTest node : nodes) {
       urls.add(url(node));
@@ -109,10 +130,23 @@ class SchemaClientsIT {
       boolean isPython = client.equals("python");
       String[] args =
           Stream.concat(
-                  Stream.of(String.join(",", urls), security.directory().resolve("ca.pem").toString(), "app", TestSecurity.password("app"), action),
+                  Stream.of(
+                      String.join(",", urls),
+                      security.directory().resolve("ca.pem").toString(),
+                      "app",
+                      TestSecurity.password("app"),
+                      action),
                   isPython ? Stream.empty() : Stream.of(client))
               .toArray(String[]::new);
-      running.put(client, threads.submit(() -> OtherClientsIT.run(cluster.bootstrap(), isPython ? "schemas_with_python.py" : "schemas_with_node.cjs", "", args)));
+      running.put(
+          client,
+          threads.submit(
+              () ->
+                  OtherClientsIT.run(
+                      cluster.bootstrap(),
+                      isPython ? "schemas_with_python.py" : "schemas_with_node.cjs",
+                      "",
+                      args)));
     }
     Map<String, String> outputs = new HashMap<>();
     for (var client : running.entrySet()) {
@@ -124,12 +158,16 @@ class SchemaClientsIT {
   private RegistryClient registry(NodeUnderTest node, String user) throws IOException {
     try (var trust = new CheckedEngineFactory()) {
       trust.configure(new ConfigDef().withClientSslSupport().parse(cluster.connection(user)));
-      return new RegistryClient(List.of(url(node)), user + ":" + TestSecurity.password(user), trust.sslContext());
+      return new RegistryClient(
+          List.of(url(node)), user + ":" + TestSecurity.password(user), trust.sslContext());
     }
   }
 
   private static int register(RegistryClient registry, String subject, String text) {
-    return registry.send("POST", "/subjects/" + subject + "/versions", JsonText.object().put("schema", text)).get("id").asInt();
+    return registry
+        .send("POST", "/subjects/" + subject + "/versions", JsonText.object().put("schema", text))
+        .get("id")
+        .asInt();
   }
 
   @Test
@@ -171,18 +209,27 @@ class SchemaClientsIT {
     }
   }
 
-  private static void awaitMore(Map<Integer, String> acknowledged, List<Future<?>> writers) throws Exception {
+  private static void awaitMore(Map<Integer, String> acknowledged, List<Future<?>> writers)
+      throws Exception {
     int before = acknowledged.size();
-    Await.until("more registrations", () -> acknowledged.size() >= before + 5 || writers.stream().anyMatch(Future::isDone));
+    Await.until(
+        "more registrations",
+        () -> acknowledged.size() >= before + 5 || writers.stream().anyMatch(Future::isDone));
   }
 
   /** Each writer has its own node, and reads at once from the next one. */
-  private static void registerAndCheck(int writer, Map<Integer, RegistryClient> registries, Map<Integer, String> acknowledged, AtomicBoolean isOver) {
+  private static void registerAndCheck(
+      int writer,
+      Map<Integer, RegistryClient> registries,
+      Map<Integer, String> acknowledged,
+      AtomicBoolean isOver) {
     for (int number = 0; !isOver.get(); number++) {
       String text = "{\"type\":\"string\",\"number\":\"%d.%d\"}".formatted(writer, number);
       try {
         int id = register(registries.get(writer + 1), "shop-" + number % 20 + "-value", text);
-        assertThat(acknowledged.putIfAbsent(id, text)).as("the earlier schema of id " + id).isNull();
+        assertThat(acknowledged.putIfAbsent(id, text))
+            .as("the earlier schema of id " + id)
+            .isNull();
         assertThat(registries.get((writer + 1) % 3 + 1).byId(id).text()).isEqualTo(text);
       } catch (RegistryException e) {
         assertThat(e.error()).as(e.getMessage()).isEqualTo(RegistryError.UNAVAILABLE);
@@ -197,10 +244,18 @@ class SchemaClientsIT {
 
     assertThat(app.get("/subjects")).isEmpty();
     assertThatThrownBy(() -> app.byId(secret)).hasMessageContaining("needs Describe");
-    assertThatThrownBy(() -> register(app, "salaries-value", "\"int\"")).hasMessageContaining("acl add --principal");
-    assertThat(cluster.command("schema list --registry " + url(cluster.node(3))).requireSuccess().out()).contains("salaries-value");
-    assertThat(cluster.command("topic alter _schemas --partitions 2").err()).contains("one partition");
+    assertThatThrownBy(() -> register(app, "salaries-value", "\"int\""))
+        .hasMessageContaining("acl add --principal");
+    assertThat(
+            cluster
+                .command("schema list --registry " + url(cluster.node(3)))
+                .requireSuccess()
+                .out())
+        .contains("salaries-value");
+    assertThat(cluster.command("topic alter _schemas --partitions 2").err())
+        .contains("one partition");
     assertThat(cluster.command("topic delete _schemas").err()).contains("--internal");
-    assertThatThrownBy(() -> cluster.produce("_schemas", "x")).hasMessageContaining("built-in schema registry");
+    assertThatThrownBy(() -> cluster.produce("_schemas", "x"))
+        .hasMessageContaining("built-in schema registry");
   }
 }

@@ -1,16 +1,16 @@
 package dev.tidemark.cli.link;
-import dev.tidemark.testing.FreePorts;
-import dev.tidemark.cli.common.ExitCodes;
-import dev.tidemark.cli.CommandUnderTest;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.AfterEach;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.cli.CommandUnderTest;
+import dev.tidemark.cli.common.ExitCodes;
+import dev.tidemark.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,7 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("schemas")
 class SchemaMoveTest {
-  private static final String RECORDS = """
+  private static final String RECORDS =
+      """
       {"key":{"keytype":"SCHEMA","subject":"a-value","version":1,"magic":1},"value":{"subject":"a-value","version":1,"id":41,"schema":"\\"int\\""}}
       {"key":{"keytype":"SCHEMA","subject":":.test:a","version":1,"magic":1},"value":{"id":1,"schema":"\\"int\\""}}
       {"key":{"keytype":"SCHEMA","subject":"b","version":1,"magic":1},"value":{"id":42,"schemaType":"XML","schema":"<a/>"}}
@@ -38,7 +39,8 @@ class SchemaMoveTest {
 
   private LinkedNode node(String name) throws Exception {
     String address = "127.0.0.1:" + FreePorts.take(1).get(0);
-    LinkedNode node = new LinkedNode(dir.resolve(name), Map.of("tidemark.schemas.listener", address));
+    LinkedNode node =
+        new LinkedNode(dir.resolve(name), Map.of("tidemark.schemas.listener", address));
     urls.put(node, " --registry http://" + address);
     return node;
   }
@@ -55,7 +57,10 @@ class SchemaMoveTest {
   }
 
   private CommandUnderTest register(LinkedNode node, String type) {
-    return CommandUnderTest.against(node.servers, '"' + type + '"', "schema register a-value - --type avro --format json" + urls.get(node));
+    return CommandUnderTest.against(
+        node.servers,
+        '"' + type + '"',
+        "schema register a-value - --type avro --format json" + urls.get(node));
   }
 
   private int idOf(LinkedNode node, String type) throws IOException {
@@ -65,7 +70,8 @@ class SchemaMoveTest {
   @Test
   void itIsServedButLeftAloneUntilItIsAdopted() throws Exception {
     assertThat(idOf(old, "int")).isEqualTo(41);
-    register(old, "long").requireRejected(ExitCodes.FAILURE, "read-only", "tidemark.schemas.managed=true");
+    register(old, "long")
+        .requireRejected(ExitCodes.FAILURE, "read-only", "tidemark.schemas.managed=true");
     writeAsAnotherRegistry().requireSuccess();
     assertThat(old.run("doctor").out()).doesNotContain("schemas-");
 
@@ -74,7 +80,8 @@ class SchemaMoveTest {
     assertThat(idOf(old, "long")).isGreaterThan(42);
     assertThat(writeAsAnotherRegistry().err()).contains("built-in schema registry");
     assertThat(old.run("doctor").out()).contains("schemas-not-served", "in a context");
-    assertThat(old.run("feature downgrade --feature tidemark.version=4").err()).contains("tidemark.schemas.managed");
+    assertThat(old.run("feature downgrade --feature tidemark.version=4").err())
+        .contains("tidemark.schemas.managed");
     old.run("config set --topic _schemas cleanup.policy=delete").requireSuccess();
     assertThat(old.run("doctor").out()).contains("CRITICAL schemas-expire");
   }
@@ -85,7 +92,8 @@ class SchemaMoveTest {
     next.link(old);
     next.awaitCaughtUp();
 
-    assertThat(next.run("link check l", old).out()).contains("in a context", "Unknown schemaType 'XML'");
+    assertThat(next.run("link check l", old).out())
+        .contains("in a context", "Unknown schemaType 'XML'");
     register(next, "long").requireRejected(ExitCodes.FAILURE, "mirror", "link promote");
     old.kill();
     assertThat(idOf(next, "int")).as("while the source is down").isEqualTo(41);
@@ -99,7 +107,8 @@ class SchemaMoveTest {
   void aRestoredRecordFindsItsSchemaAndNoLostIdReturns() throws Exception {
     old.run("config set --topic _schemas tidemark.schemas.managed=true").requireSuccess();
     idOf(old, "long");
-    CommandUnderTest.against(old.servers, "7\n", "produce a --value-schema a-value" + urls.get(old)).requireSuccess();
+    CommandUnderTest.against(old.servers, "7\n", "produce a --value-schema a-value" + urls.get(old))
+        .requireSuccess();
     old.run("backup --to " + dir.resolve("backups")).requireSuccess();
     int lost = idOf(old, "float");
     LinkedNode next = node("next");
@@ -108,7 +117,8 @@ class SchemaMoveTest {
     CommandUnderTest alone = next.run(restore + " --topic a --dry-run").requireSuccess();
     assertThat(alone.out() + alone.err()).contains("add --topic _schemas");
     next.run(restore).requireSuccess();
-    assertThat(next.run("consume a --from-beginning -e --decode" + urls.get(next)).out()).isEqualTo("7\n");
+    assertThat(next.run("consume a --from-beginning -e --decode" + urls.get(next)).out())
+        .isEqualTo("7\n");
     assertThat(idOf(next, "double")).isGreaterThan(lost);
   }
 }

@@ -1,5 +1,4 @@
 package dev.tidemark.schemas.protobuf;
-import org.jspecify.annotations.Nullable;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
@@ -19,6 +18,7 @@ import java.util.Base64;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A Protobuf file. Text and Base64 descriptors both become a descriptor, from which the stored text
