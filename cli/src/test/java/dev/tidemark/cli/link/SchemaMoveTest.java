@@ -1,6 +1,7 @@
 package dev.tidemark.cli.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.cli.CommandUnderTest;
 import dev.tidemark.cli.common.ExitCodes;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -80,8 +82,9 @@ class SchemaMoveTest {
     assertThat(idOf(old, "long")).isGreaterThan(42);
     assertThat(writeAsAnotherRegistry().err()).contains("built-in schema registry");
     assertThat(old.run("doctor").out()).contains("schemas-not-served", "in a context");
-    assertThat(old.run("feature downgrade --feature tidemark.version=4").err())
-        .contains("tidemark.schemas.managed");
+    var back = new FeatureUpdate((short) 4, FeatureUpdate.UpgradeType.SAFE_DOWNGRADE);
+    assertThatThrownBy(() -> old.admin.updateFeatures(Map.of("tidemark.version", back)).all().get())
+        .hasMessageContaining("tidemark.schemas.managed");
     old.run("config set --topic _schemas cleanup.policy=delete").requireSuccess();
     assertThat(old.run("doctor").out()).contains("CRITICAL schemas-expire");
   }
