@@ -6,6 +6,7 @@ import dev.tidemark.cli.CommandUnderTest;
 import dev.tidemark.server.call.Caller;
 import dev.tidemark.testing.Await;
 import dev.tidemark.testing.Ran;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -411,9 +412,18 @@ public final class NodeCluster implements AutoCloseable {
   /** Runs a command line in this process, which is quicker than {@link #run}. */
   public CommandUnderTest command(String line) {
     awaitMetadata();
-    CommandUnderTest command = CommandUnderTest.against(bootstrap(), "", line);
+    CommandUnderTest command = commandAt(bootstrap(), line);
     awaitMetadata();
     return command;
+  }
+
+  private CommandUnderTest commandAt(String servers, String line) {
+    List<String> words = new ArrayList<>(List.of(line.split(" ")));
+    words.addAll(List.of("--bootstrap-server", servers));
+    if (security != null) {
+      words.add("--command-config=" + security.adminFile());
+    }
+    return CommandUnderTest.run(InputStream.nullInputStream(), words.toArray(String[]::new));
   }
 
   /** Creates a topic of one partition, and waits until every node knows it. */
@@ -424,9 +434,7 @@ public final class NodeCluster implements AutoCloseable {
         .all()
         .get();
     for (NodeUnderTest node : nodes) {
-      await(
-          name,
-          () -> CommandUnderTest.against(node.bootstrap(), "", "contract " + name).exitCode() == 0);
+      await(name, () -> commandAt(node.bootstrap(), "contract " + name).exitCode() == 0);
     }
   }
 }

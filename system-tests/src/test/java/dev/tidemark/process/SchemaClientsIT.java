@@ -21,7 +21,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -246,6 +249,11 @@ class SchemaClientsIT {
     assertThatThrownBy(() -> app.byId(secret)).hasMessageContaining("needs Describe");
     assertThatThrownBy(() -> register(app, "salaries-value", "\"int\""))
         .hasMessageContaining("acl add --principal");
+    assertThatThrownBy(
+            () ->
+                app.send(
+                    "PUT", "/config/shop-value", JsonText.object().put("compatibility", "NONE")))
+        .hasMessageContaining("ALTER_CONFIGS");
     assertThat(
             cluster
                 .command("schema list --registry " + url(cluster.node(3)))
@@ -255,7 +263,13 @@ class SchemaClientsIT {
     assertThat(cluster.command("topic alter _schemas --partitions 2").err())
         .contains("one partition");
     assertThat(cluster.command("topic delete _schemas").err()).contains("--internal");
-    assertThatThrownBy(() -> cluster.produce("_schemas", "x"))
-        .hasMessageContaining("built-in schema registry");
+    try (var producer =
+        new KafkaProducer<>(
+            new HashMap<String, Object>(cluster.connection("admin")),
+            new StringSerializer(),
+            new StringSerializer())) {
+      assertThatThrownBy(() -> producer.send(new ProducerRecord<>("_schemas", "k", "v")).get())
+          .hasMessageContaining("built-in schema registry");
+    }
   }
 }

@@ -2,9 +2,11 @@ package dev.tidemark.process;
 
 import dev.tidemark.server.tls.SelfSigned;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Properties;
 
 /**
  * Certificates for three node processes, which trust each other's, and logins for SCRAM users.
@@ -83,5 +85,19 @@ public record TestSecurity(Path directory) {
         "SCRAM-SHA-512",
         "sasl.jaas.config",
         login(user));
+  }
+
+  /** A file for --command-config. */
+  Path adminFile() {
+    Properties configs = new Properties();
+    configs.putAll(clientConfigs("", "admin"));
+    configs.remove("bootstrap.servers");
+    Path file = directory.resolve("admin.properties");
+    try (var out = Files.newBufferedWriter(file)) {
+      configs.store(out, null);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return file;
   }
 }

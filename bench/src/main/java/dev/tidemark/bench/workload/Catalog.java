@@ -62,6 +62,7 @@ public final class Catalog {
           new Consume("tls-consume", TLS),
           new Acls(),
           new Apply(),
+          new Schemas(),
           Variants.shards(),
           Variants.replicaComparison(),
           new Rejoin(),

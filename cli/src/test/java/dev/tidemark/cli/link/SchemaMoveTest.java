@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.clients.admin.FeatureUpdate;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -27,6 +28,9 @@ class SchemaMoveTest {
       {"key":{"keytype":"SCHEMA","subject":":.test:a","version":1,"magic":1},"value":{"id":1,"schema":"\\"int\\""}}
       {"key":{"keytype":"SCHEMA","subject":"b","version":1,"magic":1},"value":{"id":42,"schemaType":"XML","schema":"<a/>"}}
       """;
+
+  private static final FeatureUpdate LEVEL_4 =
+      new FeatureUpdate((short) 4, FeatureUpdate.UpgradeType.SAFE_DOWNGRADE);
 
   @TempDir Path dir;
   private final Map<LinkedNode, String> urls = new HashMap<>();
@@ -82,11 +86,22 @@ class SchemaMoveTest {
     assertThat(idOf(old, "long")).isGreaterThan(42);
     assertThat(writeAsAnotherRegistry().err()).contains("built-in schema registry");
     assertThat(old.run("doctor").out()).contains("schemas-not-served", "in a context");
-    var back = new FeatureUpdate((short) 4, FeatureUpdate.UpgradeType.SAFE_DOWNGRADE);
-    assertThatThrownBy(() -> old.admin.updateFeatures(Map.of("tidemark.version", back)).all().get())
+
+    assertThatThrownBy(
+            () -> old.admin.updateFeatures(Map.of("tidemark.version", LEVEL_4)).all().get())
         .hasMessageContaining("tidemark.schemas.managed");
     old.run("config set --topic _schemas cleanup.policy=delete").requireSuccess();
     assertThat(old.run("doctor").out()).contains("CRITICAL schemas-expire");
+  }
+
+  @Test
+  void nothingIsRegisteredWhileTheLastReleaseMayReturn() throws Exception {
+    LinkedNode next = node("next");
+    next.admin.updateFeatures(Map.of("tidemark.version", LEVEL_4)).all().get();
+
+    register(next, "int").requireRejected(ExitCodes.FAILURE, "feature upgrade");
+    assertThat(next.admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get())
+        .isEmpty();
   }
 
   @Test

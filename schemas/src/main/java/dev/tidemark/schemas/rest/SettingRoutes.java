@@ -4,12 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.tidemark.schemas.JsonText;
 import dev.tidemark.schemas.RegistryError;
+import dev.tidemark.schemas.RegistryException;
 import dev.tidemark.schemas.rest.Settings.Mode;
 import dev.tidemark.schemas.store.Change;
 import dev.tidemark.schemas.store.SchemaStore;
 import dev.tidemark.schemas.store.StoreKey;
 import dev.tidemark.schemas.store.StoredVersion;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -47,7 +49,6 @@ record SettingRoutes(SchemaStore store, RegistryRequest request, @Nullable Strin
   }
 
   JsonNode setConfig() {
-    requirePermission();
     ObjectNode given = ((ObjectNode) request.json()).removeNulls();
     ObjectNode changed = JsonText.object();
     for (Map.Entry<String, JsonNode> field : given.properties()) {
@@ -70,6 +71,15 @@ record SettingRoutes(SchemaStore store, RegistryRequest request, @Nullable Strin
     if (changed.isEmpty()) {
       throw RegistryError.INVALID_LEVEL.because("Set 'compatibility' or 'normalize'.");
     }
+    try {
+      requirePermission();
+    } catch (RegistryException denied) {
+      // KafkaJS sets the default level after a subject's first registration, also in a producer.
+      if (denied.error() == RegistryError.FORBIDDEN && isInEffect(changed)) {
+        return given;
+      }
+      throw denied;
+    }
     return store.change(
         request.deadline(),
         change -> {
@@ -77,6 +87,15 @@ record SettingRoutes(SchemaStore store, RegistryRequest request, @Nullable Strin
           put(change, StoreKey.CONFIG, changed);
           return given;
         });
+  }
+
+  private boolean isInEffect(ObjectNode fields) {
+    if (subject == null
+        || request.access().describable(List.of(Access.topicOf(subject))).isEmpty()) {
+      return false;
+    }
+    ObjectNode config = new Settings(store.current(request.deadline()), subject).config();
+    return config.deepCopy().setAll(fields).equals(config);
   }
 
   JsonNode setMode() {
