@@ -59,13 +59,14 @@ function withConfluent() {
   });
   const serde = (type, role, config) =>
     new confluent[`${type === "AVRO" ? "Avro" : "Json"}${role}`](client, confluent.SerdeType.VALUE, config);
+  const readers = { AVRO: serde("AVRO", "Deserializer", {}), JSON: serde("JSON", "Deserializer", {}) };
   return {
     topics: { "shop-avro": "AVRO", "shop-json": "JSON" },
     async encode(topic, type, order) {
       const useSchemaId = await client.register(`${topic}-value`, { schemaType: type, schema: schemaOf(type, order) });
       return serde(type, "Serializer", { useSchemaId }).serialize(topic, order);
     },
-    decode: (topic, type, value) => serde(type, "Deserializer", {}).deserialize(topic, value),
+    decode: (topic, type, value) => readers[type].deserialize(topic, value),
   };
 }
 

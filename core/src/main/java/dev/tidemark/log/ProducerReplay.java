@@ -111,7 +111,7 @@ final class ProducerReplay {
         }
       }
     }
-    passLogStart(endOffset + 1);
+    skipTo(endOffset);
     state.producers.expire(state.clock.expiryMs(), state.config.producerIdExpirationMs());
   }
 
@@ -180,7 +180,7 @@ final class ProducerReplay {
       if (scanner instanceof BatchCursor cursor && needsCrc(batch)) {
         cursor.requireCrc();
       }
-      passLogStart(batch.lastOffset() + 1);
+      skipTo(batch.baseOffset());
       SourceProducers.forgetBefore(batch, replayedEndOffset, state);
       replayedEndOffset = batch.lastOffset() + 1;
       if (EpochMarker.mayBePromotion(batch)) {
@@ -206,13 +206,13 @@ final class ProducerReplay {
   }
 
   /**
-   * Compaction drops the batches below the log start offset, with their markers. So a replay that
-   * began below it cannot tell which transactions are still open, and must leave none open for
-   * ever.
+   * Compaction drops the batches below the log start offset, with their markers. So a gap there may
+   * have ended any open transaction, which must not stay open for ever. None of them has a record
+   * in the log.
    */
-  private void passLogStart(long nextOffset) {
-    if (replayedEndOffset < state.logStartOffset
-        && nextOffset > state.logStartOffset
+  private void skipTo(long offset) {
+    if (replayedEndOffset < offset
+        && replayedEndOffset <= state.logStartOffset
         && (state.config.compact()
             || state.manifest.loaded().compaction().mark().compactedBelow() > 0)) {
       state.producers.forgetTransactions();

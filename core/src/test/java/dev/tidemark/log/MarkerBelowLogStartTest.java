@@ -3,8 +3,9 @@ package dev.tidemark.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.log.common.AppendOrigin;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compaction drops the batches below the log start offset, with their markers. */
 class MarkerBelowLogStartTest {
@@ -13,9 +14,9 @@ class MarkerBelowLogStartTest {
   private final LogFixture fixture = new LogFixture();
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aReplayLeavesOnlyTheTransactionsOpenThatHaveRecordsInTheLog(boolean beginsAnother)
-      throws Exception {
+  @CsvSource({"false, 2", "true, 2", "false, 3"})
+  void aReplayLeavesOnlyTheTransactionsOpenThatHaveRecordsInTheLog(
+      boolean beginsAnother, long laterStart) throws Exception {
     fixture.settings = fixture.settings.withCompact(true);
     PartitionLog log = fixture.open();
     long nowMs = fixture.clock.wallMs();
@@ -31,11 +32,25 @@ class MarkerBelowLogStartTest {
         Batches.keyed(beginsAnother ? PRODUCER_ID : -1, 0, 1, beginsAnother, nowMs, "c", "1"),
         1,
         AppendOrigin.COORDINATOR);
+    log.retention().advanceLogStartOffset(laterStart, 5);
     log.syncs().flushAndWait();
     fixture.disk.processKill();
 
-    PartitionLog reopened = fixture.open(new LogOpenOptions(false, 0, 2));
+    PartitionLog reopened = fixture.open(new LogOpenOptions(false, 0, laterStart));
 
     assertThat(reopened.lastStableOffset(5)).isEqualTo(beginsAnother ? 4 : 5);
+  }
+
+  @Test
+  void withoutAGapATransactionBelowTheLogStartStaysOpen() throws Exception {
+    fixture.settings = fixture.settings.withCompact(true);
+    PartitionLog log = fixture.open();
+    long nowMs = fixture.clock.wallMs();
+    log.append(
+        Batches.keyed(PRODUCER_ID, 0, 0, true, nowMs, "a", "1"), 1, AppendOrigin.COORDINATOR);
+    log.append(Batches.keyed(-1, 0, 0, false, nowMs, "b", "1", "c", "1"), 1, AppendOrigin.CLIENT);
+    log.retention().advanceLogStartOffset(2, 3);
+
+    assertThat(fixture.openAfterCleanShutdown(log).lastStableOffset(3)).isEqualTo(2);
   }
 }

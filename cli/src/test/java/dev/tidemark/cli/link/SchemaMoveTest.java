@@ -12,6 +12,8 @@ import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -118,12 +120,26 @@ class SchemaMoveTest {
     old.start();
     next.run("link promote l", old).requireSuccess();
     assertThat(idOf(next, "int")).isEqualTo(41);
+    CommandUnderTest.against(next.servers, RECORDS, "produce _schemas --format json")
+        .requireSuccess();
     assertThat(idOf(next, "long")).isGreaterThan(42);
+    assertThat(
+            CommandUnderTest.against(next.servers, RECORDS, "produce _schemas --format json").err())
+        .contains("built-in schema registry");
+    next.run("config set --topic _schemas tidemark.schemas.managed=false").requireSuccess();
+    register(next, "float").requireRejected(ExitCodes.FAILURE, "read-only");
   }
 
   @Test
   void aRestoredRecordFindsItsSchemaAndNoLostIdReturns() throws Exception {
-    old.run("config set --topic _schemas tidemark.schemas.managed=true").requireSuccess();
+    writeAsAnotherRegistry().requireSuccess();
+    old.run("config set --topic _schemas cleanup.policy=delete").requireSuccess();
+    old.admin
+        .deleteRecords(Map.of(new TopicPartition("_schemas", 0), RecordsToDelete.beforeOffset(3)))
+        .all()
+        .get();
+    old.run("config set --topic _schemas cleanup.policy=compact tidemark.schemas.managed=true")
+        .requireSuccess();
     idOf(old, "long");
     CommandUnderTest.against(old.servers, "7\n", "produce a --value-schema a-value" + urls.get(old))
         .requireSuccess();

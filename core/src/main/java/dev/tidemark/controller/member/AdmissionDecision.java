@@ -209,7 +209,9 @@ final class AdmissionDecision {
     }
     String grow = HealingConfig.GROW_INTERNAL_TOPICS;
     var cluster = new ConfigResource(ConfigResource.Type.BROKER, "");
-    if (!properties.containsKey(grow)
+    Member known = Member.find(image, id);
+    if ((known == null || !known.directoryId().equals(node.directoryId()))
+        && !properties.containsKey(grow)
         && !image.configs().configMapForResource(cluster).containsKey(grow)) {
       records.add(config("", grow, "true"));
     }

@@ -142,7 +142,7 @@ final class RecordDeletion {
       return result.setErrorCode(Errors.INVALID_TOPIC_EXCEPTION.code());
     }
     if (!partition.log().config().delete()
-        || partitions.isReservedForRegistry(topic)
+        || (partitions.isReservedForRegistry(topic) && !partition.log().config().isRestoring())
         || partition.link().state() != TopicLink.State.WRITABLE) {
       return result.setErrorCode(Errors.POLICY_VIOLATION.code());
     }

@@ -116,8 +116,12 @@ public final class SchemaStore {
     // Writers on one node would only make each other repeat their work.
     lock(writing, deadline);
     try {
+      ReadPoint refused = null;
       while (!deadline.hasPassed()) {
         View current = catchUp(System.nanoTime(), deadline);
+        if (current.point.equals(refused)) {
+          throw new IOException("an earlier change is not committed yet");
+        }
         for (Sent<T> earlier : unconfirmed) {
           if (isCommitted(earlier, current.point, deadline)) {
             return earlier.result;
@@ -137,6 +141,7 @@ public final class SchemaStore {
             return sent.result;
           }
           unconfirmed.remove(unconfirmed.size() - 1);
+          refused = current.point;
         }
       }
       throw new IOException("other changes kept coming first");

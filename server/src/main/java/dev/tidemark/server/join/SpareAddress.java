@@ -33,7 +33,6 @@ import org.slf4j.LoggerFactory;
 public final class SpareAddress implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SpareAddress.class);
   private static final long RETRY_BACKOFF_MS = 1_000;
-  private static final int MAX_ATTEMPTS = 60;
 
   private final BrokerConfig config;
   private final Broker node;
@@ -51,14 +50,14 @@ public final class SpareAddress implements AutoCloseable {
 
   /** Call after the startup. A voter may have become a spare while it was down. */
   public void start() {
-    if (config.cluster().isController() && config.cluster().listsPeers()) {
+    if (config.cluster().isController() && !config.cluster().isStandalone()) {
       updates.start();
     }
   }
 
   private void run() {
     try {
-      for (int attempt = 0; attempt < MAX_ATTEMPTS && !isUpToDate(); attempt++) {
+      while (!isUpToDate()) {
         Thread.sleep(RETRY_BACKOFF_MS);
       }
     } catch (InterruptedException | RejectedExecutionException e) {
@@ -79,8 +78,7 @@ public final class SpareAddress implements AutoCloseable {
     }
     MetadataImage image = node.committedMetadata();
     Member stored = Member.find(image, config.nodeId());
-    // Release 0.3.0 would take the request for a replacement of the disk.
-    if (stored == null || !stored.isSpare() || !ClusterFeatures.hasUpgradedFormat(image)) {
+    if (stored == null || !stored.isSpare()) {
       return true;
     }
     List<Uuid> directories = new ArrayList<>();
@@ -91,6 +89,9 @@ public final class SpareAddress implements AutoCloseable {
     if (!directories.remove(stored.directoryId())
         || Objects.equals(stored.controllerAddress(), own.controller())) {
       return true;
+    }
+    if (!ClusterFeatures.hasUpgradedFormat(image)) {
+      return false; // release 0.3.0 would take the request for a replacement of the disk
     }
     Member moved =
         new Member(stored.id(), stored.directoryId(), own.broker(), own.controller(), true);

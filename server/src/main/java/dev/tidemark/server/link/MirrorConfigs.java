@@ -104,7 +104,7 @@ final class MirrorConfigs {
     left.keySet().retainAll(original.explicitKeys());
     left.keySet().removeAll(copied(original, mirror).keySet());
     left.keySet().removeIf(key -> TopicLink.isLinkKey(key) || key.equals(TIMESTAMP_DIFFERENCE));
-    left.remove(SchemasTopic.MANAGED); // a promotion has the same effect
+    left.remove(SchemasTopic.MANAGED); // the first registration after a promotion sets it
     left.remove(TopicFacts.MESSAGE_FORMAT); // there is only one format here
     if (mirror != null) {
       left.entrySet().removeAll(mirror.configs().entrySet());

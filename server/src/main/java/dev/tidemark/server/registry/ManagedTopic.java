@@ -5,11 +5,14 @@ import dev.tidemark.metadata.EffectiveConfigs;
 import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.metadata.SchemasTopic;
 import dev.tidemark.node.Broker;
+import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.schemas.RegistryError;
 import dev.tidemark.schemas.RegistryException;
 import dev.tidemark.schemas.store.Deadline;
+import dev.tidemark.server.call.Caller;
 import dev.tidemark.server.http.LocalBroker;
+import dev.tidemark.server.survey.ClusterCalls;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -17,16 +20,19 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
+import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 
 /** Finds and creates {@code _schemas}, and decides whether this registry may write to it. */
-record ManagedTopic(LocalBroker local) {
+record ManagedTopic(LocalBroker local, Caller self) {
   private static final String NAME = SchemasTopic.NAME;
   private static final int MAX_REPLICAS = 3;
+  private static final int ALTER_CONFIGS_VERSION = 1;
 
   /** A schema of the largest size may grow sixfold when its record escapes it. */
   private static final int MAX_BATCH_BYTES = 4 << 20;
@@ -63,7 +69,10 @@ record ManagedTopic(LocalBroker local) {
           "The registry is read-only while %s is a mirror. Use the source's registry, or run 'tidemark link promote'."
               .formatted(NAME));
     }
-    if (!SchemasTopic.isManaged(image, NAME) && !link.isPromoted()) {
+    // The first write after a promotion shows that the clients have moved to this registry.
+    boolean adopts =
+        link.isPromoted() && !SchemasTopic.configs(image).containsKey(SchemasTopic.MANAGED);
+    if (!SchemasTopic.isManaged(image, NAME) && !adopts) {
       throw refusal(
           "The registry is read-only, since another one may own %s. Stop that one, then run: tidemark config set --topic %s %s=true"
               .formatted(NAME, NAME, SchemasTopic.MANAGED));
@@ -75,6 +84,19 @@ record ManagedTopic(LocalBroker local) {
           "Retention would delete the schemas. Run: tidemark config set --topic %s cleanup.policy=compact"
               .formatted(NAME));
     }
+    if (adopts) {
+      adopt(deadline);
+    }
+  }
+
+  private void adopt(Deadline deadline) throws IOException {
+    var request =
+        AdminRequests.alterConfig(ConfigResource.Type.TOPIC, NAME, SchemasTopic.MANAGED, "true");
+    var response =
+        (IncrementalAlterConfigsResponseData)
+            self.call("", 0, request, ALTER_CONFIGS_VERSION, deadline.remainingMs());
+    var result = response.responses().get(0);
+    ClusterCalls.check("adopt it", result.errorCode(), result.errorMessage());
   }
 
   private void create(MetadataImage image, Deadline deadline) throws IOException {

@@ -61,8 +61,8 @@ final class TopicSchemaLog implements SchemaLog, AutoCloseable {
 
   TopicSchemaLog(LocalBroker local) {
     this.local = local;
-    this.topic = new ManagedTopic(local);
     this.self = LocalConnection.ownCaller(local);
+    this.topic = new ManagedTopic(local, self);
     this.others = local.callers().keepingConnectionsToBrokers();
   }
 

@@ -173,7 +173,7 @@ class NodeJoinTest {
       nodes.awaitVoters(admin, 1, 2, 3);
       nodes.start(4, join, roles, at.apply(4));
       nodes.kill(4);
-      nodes.start(4, join, roles, at.apply(5));
+      nodes.start(4, roles, at.apply(5));
 
       admin
           .removeRaftVoter(nodes.identity(3).nodeId(), nodes.identity(3).directoryId())
