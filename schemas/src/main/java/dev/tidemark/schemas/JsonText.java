@@ -5,9 +5,11 @@ import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -36,8 +38,17 @@ public final class JsonText {
 
   /** Throws {@link IllegalArgumentException} with a message for the user. */
   public static JsonNode parse(String text) {
+    return parse(MAPPER.reader(), text);
+  }
+
+  /** Avro's parser allows comments, and its files often start with a license. */
+  public static JsonNode parseWithComments(String text) {
+    return parse(MAPPER.reader().with(JsonReadFeature.ALLOW_JAVA_COMMENTS), text);
+  }
+
+  private static JsonNode parse(ObjectReader reader, String text) {
     try {
-      JsonNode json = MAPPER.readTree(text.startsWith("\uFEFF") ? text.substring(1) : text);
+      JsonNode json = reader.readTree(text.startsWith("\uFEFF") ? text.substring(1) : text);
       if (json.isMissingNode()) {
         throw new IllegalArgumentException("it is empty");
       }

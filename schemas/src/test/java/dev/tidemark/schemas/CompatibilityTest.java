@@ -1,10 +1,16 @@
 package dev.tidemark.schemas;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.schemas.codec.SchemaParser;
 import dev.tidemark.schemas.format.ParsedSchema;
 import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.apache.avro.Schema;
+import org.apache.avro.SchemaCompatibility;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -34,7 +40,9 @@ class CompatibilityTest {
       ['null','string'] | 'string' | field 'f' ... null cannot be read as string
       {'type':'enum','name':'E','symbols':['A','B']} | {'type':'enum','name':'E','symbols':['A']} | field 'f' ... [B]
       {'type':'array','items':{'type':'record','name':'In','fields':[]}} | {'type':'array','items':{'type':'record','name':'In','fields':[{'name':'g','type':'int'}]}} | field 'f.g' ... needs a default
-      ['null',{'type':'record','name':'In','fields':[]}] | ['null',{'type':'record','name':'In','fields':[{'name':'g','type':'int'}]}] | field 'f' ... field 'g' ... needs a default
+      ['null',{'type':'record','name':'In','fields':[]}] | ['null',{'type':'record','name':'In','fields':[{'name':'g','type':'int'}]}] | field 'f.g' ... needs a default
+      ['null',{'type':'record','name':'In','fields':[{'name':'g','type':['null','string']}]}] | ['null',{'type':'record','name':'In','fields':[{'name':'g','type':['null','int']}]}] | field 'f.g' ... string cannot be read
+      /* a comment */ 'int' | 'long' |
       """)
   void avro(String writer, String reader, String expected) {
     String record = "{'type':'record','name':'R','fields':[{'name':'f','type':%s}]}";
@@ -48,6 +56,7 @@ class CompatibilityTest {
       textBlock =
           """
       uint32 a = 1; | bool b = 1; string c = 2; |
+      string a = 1 [json_name = '//']; /* it's */ /* x */ | string a = 1; /* x */ |
       sfixed64 a = 1; | fixed64 a = 1; |
       sint64 a = 1; | int64 a = 1; | field 'M.a' (number 1) ... sint64 cannot be read as int64
       map<string, int32> a = 1; | map<string, int64> b = 1; |
@@ -89,5 +98,105 @@ class CompatibilityTest {
       """)
   void json(String writer, String reader, String expected) {
     check("JSON", writer, reader, expected);
+  }
+
+  @Test
+  void avroAgreesWithItsLibrary() {
+    Random random = new Random(1);
+    int compatible = 0;
+    for (int i = 0; i < 3_000; i++) {
+      long seed = random.nextLong();
+      String writer = avroType(new Random(seed), new Random(0), "N", 0);
+      String reader = avroType(new Random(seed), random, "N", 0);
+      boolean expected =
+          SchemaCompatibility.checkReaderWriterCompatibility(
+                  libraryForm(reader), libraryForm(writer))
+              .getResult()
+              .getIncompatibilities()
+              .isEmpty();
+      compatible += expected && !writer.equals(reader) ? 1 : 0;
+
+      assertThat(parse("AVRO", reader).problemsReading(parse("AVRO", writer)).isEmpty())
+          .as("%s reads %s", reader, writer)
+          .isEqualTo(expected);
+    }
+    assertThat(compatible).isBetween(100, 2_000);
+  }
+
+  private static Schema libraryForm(String text) {
+    return new Schema.Parser().setValidateDefaults(false).parse(text.replace('\'', '"'));
+  }
+
+  /** Equal {@code shape}s give similar types, whose details follow {@code detail}. */
+  private static String avroType(Random shape, Random detail, String name, int depth) {
+    int choice = detail.nextInt(6);
+    String own =
+        choice == 0
+            ? "'name':'" + name + "x'"
+            : choice == 1
+                ? "'name':'%sx','aliases':['%1$s']".formatted(name)
+                : "'name':'" + name + "'";
+    String type =
+        switch (shape.nextInt(depth == 2 ? 3 : 6)) {
+          case 0 ->
+              List.of("'int'", "'long'", "'float'", "'double'", "'string'", "'bytes'").get(choice);
+          case 1 -> "{'type':'fixed',%s,'size':%d}".formatted(own, 1 + detail.nextInt(2));
+          case 2 ->
+              "{'type':'enum',%s,'symbols':['A'%s]%s}"
+                  .formatted(
+                      own,
+                      detail.nextBoolean() ? ",'B'" : "",
+                      detail.nextBoolean() ? ",'default':'A'" : "");
+          case 3 ->
+              "{'type':'array','items':%s}"
+                  .formatted(avroType(shape, detail, name + "a", depth + 1));
+          case 4 ->
+              "{'type':'map','values':%s}"
+                  .formatted(avroType(shape, detail, name + "m", depth + 1));
+          default ->
+              "{'type':'record',%s,'fields':[{%s,'type':%s%s}]}"
+                  .formatted(
+                      own,
+                      List.of("'name':'f'", "'name':'g'", "'name':'g','aliases':['f']")
+                          .get(detail.nextInt(3)),
+                      avroType(shape, detail, name + "r", depth + 1),
+                      detail.nextBoolean() ? ",'default':null" : "");
+        };
+    return detail.nextInt(3) == 0 ? "['null'," + type + "]" : type;
+  }
+
+  @Test
+  void aSharedAvroTypeIsComparedOnce() {
+    String type = "{'type':'record','name':'L0','fields':[{'name':'x','type':'LEAF'}]}";
+    for (int i = 1; i < 40; i++) {
+      type =
+          "{'type':'record','name':'L%d','fields':[{'name':'a','type':%s},{'name':'b','type':'L%d'}]}"
+              .formatted(i, type, i - 1);
+    }
+
+    assertThat(
+            parse("AVRO", type.replace("LEAF", "int"))
+                .problemsReading(parse("AVRO", type.replace("LEAF", "long"))))
+        .singleElement()
+        .asString()
+        .endsWith("a.x': long cannot be read as int");
+  }
+
+  @Test
+  void aJsonUnionOfManyEventsCanChange() {
+    String fields =
+        IntStream.range(0, 30)
+            .mapToObj(i -> "'f" + i + "':{'anyOf':[{'type':'string'},{'type':'null'}]},")
+            .collect(joining());
+    String events =
+        IntStream.range(0, 100)
+            .mapToObj(
+                i ->
+                    "{'type':'object','additionalProperties':false,'properties':{%s'kind':{'const':%d}}}"
+                        .formatted(fields, i))
+            .collect(joining(","));
+    String union = "{'oneOf':[%s]}";
+
+    check("JSON", union.formatted(events), union.formatted("{'type':'null'}," + events), null);
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.tidemark.schemas.format.ParsedSchema;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +49,52 @@ class RecordCodecTest {
         .hasMessageContaining("field 'next.id' must be of the type long");
     assertThatThrownBy(() -> encode(null, "{'id':1,'nte':'a'}"))
         .hasMessageContaining("field 'nte' is not in Order");
+  }
+
+  @Test
+  void anAvroDecimalIsANumber() {
+    node.register(
+        "s",
+        TestNode.body(
+            "AVRO",
+            """
+        {'type':'record','name':'Payment','fields':[
+          {'name':'a','type':['null',{'type':'bytes','logicalType':'decimal','precision':4,'scale':2}]},
+          {'name':'b','default':'01','type':{'type':'fixed','name':'F','size':2,'logicalType':'decimal','precision':4}}]}
+        """));
+    byte[] bytes = hex("00 00000001 02 04 07cf ffff");
+
+    assertThat(encode(null, "{'a':'19.99','b':-1}")).isEqualTo(bytes);
+    assertThat(decode(bytes)).isEqualTo("{'a':{'bytes':19.99},'b':-1}");
+    assertThat(encode(null, decode(bytes))).isEqualTo(bytes);
+    assertThat(encode(null, "{'a':0}")).isEqualTo(hex("00 00000001 02 02 00 3031"));
+    for (String wrong : List.of("100", "0.001", "'ab'", "1e999999999")) {
+      assertThatThrownBy(() -> encode(null, "{'a':" + wrong + "}"))
+          .hasMessageContaining("field 'a' must be a number with at most 2 digits");
+    }
+  }
+
+  @Test
+  void aPatternBeyondRe2BlocksNoRecord() {
+    node.register(
+        "s",
+        TestNode.body(
+            "JSON",
+            "{'properties':{'a':{'pattern':'^(?!x)'},'b':{'pattern':'^.{1,2000}$'},'c':{'pattern':'^[\\\\u0061]$'}}}"));
+
+    assertThat(decode(encode(null, "{'a':'y','b':'y','c':'a'}"))).contains("'c':'a'");
+    assertThatThrownBy(() -> encode(null, "{'c':'b'}")).hasMessageContaining("field 'c'");
+  }
+
+  @Test
+  void aProtobufIndexNeverNamesAMapsEntry() {
+    node.register(
+        "s",
+        TestNode.body(
+            "PROTOBUF",
+            "syntax = 'proto3'; message A { map<string, string> tags = 1; message In { string s = 1; } }"));
+
+    assertThat(decode(hex("00 00000001 040000 0a0178"))).isEqualTo("{'s':'x'}");
   }
 
   @Test

@@ -47,6 +47,10 @@ class SchemaLimitsTest {
   @Test
   void aCircularSchemaIsRejected() {
     assertRejected("AVRO", TestNode.record("self:Parcel"), "circular");
+    assertRejected(
+        "AVRO",
+        "{'type':'record','name':'A','fields':[{'name':'b','type':{'type':'record','name':'B','fields':[{'name':'a','type':'A'}]}}]}",
+        "circular");
     assertRejected("JSON", "{'allOf':[{'$ref':'#'}]}", "circular");
     for (int i = 0; i < 2; i++) {
       log.write(

@@ -13,6 +13,11 @@ final class AvroRules {
   private final Set<String> seen = new HashSet<>();
 
   void check(Schema schema, int depth) {
+    check(schema, depth, new HashSet<>());
+  }
+
+  /** {@code holders} are the records that cannot be written without this value. */
+  private void check(Schema schema, int depth, Set<String> holders) {
     if (depth > MAX_DEPTH) {
       throw new IllegalArgumentException("its types are nested more than " + MAX_DEPTH + " deep");
     }
@@ -20,15 +25,17 @@ final class AvroRules {
       case RECORD -> {
         if (seen.add(schema.getFullName())) {
           checkName(schema.getName());
+          holders.add(schema.getFullName());
           for (Schema.Field field : schema.getFields()) {
             checkName(field.name());
-            if (field.schema().getFullName().equals(schema.getFullName())) {
+            if (holders.contains(field.schema().getFullName())) {
               throw new IllegalArgumentException(
                   "it is circular, since the field '%s' always holds another %s. Make it a union with null"
-                      .formatted(field.name(), schema.getName()));
+                      .formatted(field.name(), field.schema().getName()));
             }
-            check(field.schema(), depth + 1);
+            check(field.schema(), depth + 1, holders);
           }
+          holders.remove(schema.getFullName());
         }
       }
       case UNION -> schema.getTypes().forEach(branch -> check(branch, depth));

@@ -6,16 +6,12 @@ import dev.tidemark.schemas.JsonText;
 import dev.tidemark.schemas.format.ParsedSchema;
 import dev.tidemark.schemas.format.Referenced;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Iterator;
 import java.util.List;
 import org.apache.avro.NameValidator;
 import org.apache.avro.Schema;
-import org.apache.avro.SchemaCompatibility;
-import org.apache.avro.SchemaCompatibility.Incompatibility;
 
-/** An Avro schema. Avro's own resolution rules decide its compatibility. */
+/** An Avro schema. */
 public final class AvroSchema implements ParsedSchema {
   /** The order in which Avro prints its attributes. Custom ones follow. */
   private static final List<String> ATTRIBUTES =
@@ -56,7 +52,7 @@ public final class AvroSchema implements ParsedSchema {
   }
 
   private static Schema parse(Schema.Parser parser, String text) {
-    return parser.parse(JsonText.parse(text).toString());
+    return parser.parse(JsonText.parseWithComments(text).toString());
   }
 
   @Override
@@ -97,73 +93,7 @@ public final class AvroSchema implements ParsedSchema {
 
   @Override
   public List<String> problemsReading(ParsedSchema writer) {
-    return SchemaCompatibility.checkReaderWriterCompatibility(schema, ((AvroSchema) writer).schema)
-        .getResult()
-        .getIncompatibilities()
-        .stream()
-        .map(problem -> placeOf(problem) + ": " + ruleOf(problem))
-        .toList();
-  }
-
-  /** Avro gives a JSON pointer into the reader's schema, which numbers the fields. */
-  private String placeOf(Incompatibility problem) {
-    List<String> names = new ArrayList<>();
-    Schema at = schema;
-    Iterator<String> steps = List.of(problem.getLocation().split("/", -1)).iterator();
-    while (steps.hasNext()) {
-      String step = steps.next();
-      if (step.equals("fields") && at.getType() == Schema.Type.RECORD && steps.hasNext()) {
-        Schema.Field field = at.getFields().get(Integer.parseInt(steps.next()));
-        names.add(field.name());
-        at = field.schema();
-      } else if (step.equals("items") && at.getType() == Schema.Type.ARRAY) {
-        at = at.getElementType();
-      } else if (step.equals("values") && at.getType() == Schema.Type.MAP) {
-        at = at.getValueType();
-      }
-    }
-    return names.isEmpty() ? "the top level" : "field '" + String.join(".", names) + "'";
-  }
-
-  private static String ruleOf(Incompatibility problem) {
-    String reader = problem.getReaderFragment().getFullName();
-    String writer = problem.getWriterFragment().getFullName();
-    return switch (problem.getType()) {
-      case READER_FIELD_MISSING_DEFAULT_VALUE -> "a field that the writer lacks needs a default";
-      case TYPE_MISMATCH -> "%s cannot be read as %s".formatted(writer, reader);
-      case NAME_MISMATCH -> "%s can be read as %s only with an alias".formatted(writer, reader);
-      case FIXED_SIZE_MISMATCH -> "the size of the fixed type " + reader + " must not change";
-      case MISSING_ENUM_SYMBOLS ->
-          "the enum %s has neither the symbols %s nor a default"
-              .formatted(reader, problem.getMessage());
-      case MISSING_UNION_BRANCH ->
-          unionRule(problem.getReaderFragment(), problem.getWriterFragment());
-    };
-  }
-
-  /** Avro does not say what is wrong within a branch, such as a nullable record. */
-  private static String unionRule(Schema reader, Schema writer) {
-    List<Schema> written = writer.isUnion() ? writer.getTypes() : List.of(writer);
-    for (Schema branch : reader.isUnion() ? reader.getTypes() : List.<Schema>of()) {
-      for (Schema same : written) {
-        if (branch.getName().equals(same.getName())) {
-          List<Incompatibility> inner =
-              SchemaCompatibility.checkReaderWriterCompatibility(branch, same)
-                  .getResult()
-                  .getIncompatibilities();
-          for (Incompatibility one : inner) {
-            if (one.getType()
-                != SchemaCompatibility.SchemaIncompatibilityType.MISSING_UNION_BRANCH) {
-              return "in %s, %s: %s"
-                  .formatted(
-                      branch.getName(), new AvroSchema(branch, "").placeOf(one), ruleOf(one));
-            }
-          }
-        }
-      }
-    }
-    return "no branch of %s can read all of %s"
-        .formatted(reader.getFullName(), writer.getFullName());
+    return AvroCompatibility.problems(((AvroSchema) writer).schema, schema);
   }
 
   @Override

@@ -34,10 +34,10 @@ final class AvroToJson {
   static String convert(Schema schema, byte[] payload) throws IOException {
     LimitedText text = new LimitedText();
     try (JsonGenerator out = FACTORY.createGenerator(text)) {
+      AvroToJson record = new AvroToJson(payload, out);
       if (schema.getType() == Schema.Type.BYTES) { // the serializers write no length for it
-        out.writeString(new String(payload, ISO_8859_1));
+        record.writeBytes(schema, payload);
       } else {
-        AvroToJson record = new AvroToJson(payload, out);
         record.write(schema);
         if (!record.in.isEnd()) {
           throw new IOException("bytes are left after its last field");
@@ -58,8 +58,8 @@ final class AvroToJson {
       case FLOAT -> out.writeNumber(in.readFloat());
       case DOUBLE -> out.writeNumber(in.readDouble());
       case STRING -> out.writeString(new String(bytes(in.readLong()), UTF_8));
-      case BYTES -> out.writeString(new String(bytes(in.readLong()), ISO_8859_1));
-      case FIXED -> out.writeString(new String(bytes(schema.getFixedSize()), ISO_8859_1));
+      case BYTES -> writeBytes(schema, bytes(in.readLong()));
+      case FIXED -> writeBytes(schema, bytes(schema.getFixedSize()));
       case ENUM -> out.writeString(oneOf(schema.getEnumSymbols()));
       case UNION -> writeBranch(oneOf(schema.getTypes()));
       case RECORD -> {
@@ -87,6 +87,15 @@ final class AvroToJson {
         }
         out.writeEndObject();
       }
+    }
+  }
+
+  private void writeBytes(Schema schema, byte[] bytes) throws IOException {
+    AvroDecimal decimal = AvroDecimal.of(schema);
+    if (decimal == null) {
+      out.writeString(new String(bytes, ISO_8859_1));
+    } else {
+      out.writeNumber(decimal.toNumber(bytes));
     }
   }
 

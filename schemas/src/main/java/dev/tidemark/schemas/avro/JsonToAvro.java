@@ -27,6 +27,7 @@ final class JsonToAvro {
   private final Buffer bytes = new Buffer();
   private final BinaryEncoder out = EncoderFactory.get().directBinaryEncoder(bytes, null);
   private int steps;
+  private boolean isInDefault;
 
   private static final class Buffer extends ByteArrayOutputStream {
     void truncate(int size) {
@@ -48,10 +49,10 @@ final class JsonToAvro {
   }
 
   static byte[] convert(Schema schema, JsonNode json) throws IOException {
-    if (schema.getType() == Schema.Type.BYTES) {
-      return latin1(json, "");
-    }
     JsonToAvro record = new JsonToAvro();
+    if (schema.getType() == Schema.Type.BYTES) {
+      return record.bytesOf(schema, json, "");
+    }
     record.write(schema, json, "");
     return record.bytes.toByteArray();
   }
@@ -70,8 +71,8 @@ final class JsonToAvro {
       case FLOAT -> out.writeFloat(Float.parseFloat(json.asText()));
       case DOUBLE -> out.writeDouble(Double.parseDouble(json.asText()));
       case STRING -> out.writeString(json.asText());
-      case BYTES -> out.writeBytes(latin1(json, path));
-      case FIXED -> out.writeFixed(latin1(json, path));
+      case BYTES -> out.writeBytes(bytesOf(schema, json, path));
+      case FIXED -> out.writeFixed(bytesOf(schema, json, path));
       case ENUM -> out.writeEnum(schema.getEnumOrdinal(json.asText()));
       case RECORD -> writeRecord(schema, json, path);
       case UNION -> writeUnion(schema, json, path);
@@ -94,6 +95,9 @@ final class JsonToAvro {
   }
 
   private static boolean hasShapeOf(Schema schema, JsonNode json) {
+    if (AvroDecimal.of(schema) != null) {
+      return json.isNumber() || json.isTextual();
+    }
     return switch (schema.getType()) {
       case NULL -> json.isNull();
       case BOOLEAN -> json.isBoolean();
@@ -110,6 +114,10 @@ final class JsonToAvro {
   }
 
   private static String describe(Schema schema) {
+    AvroDecimal decimal = AvroDecimal.of(schema);
+    if (decimal != null) {
+      return decimal.describe();
+    }
     return switch (schema.getType()) {
       case ENUM -> "one of " + schema.getEnumSymbols();
       case FIXED -> "a string of " + schema.getFixedSize() + " characters";
@@ -130,7 +138,13 @@ final class JsonToAvro {
       if (value == null) {
         throw new MismatchException(path + "." + field.name(), "is missing, and has no default");
       }
-      write(field.schema(), value, path + "." + field.name());
+      boolean wasInDefault = isInDefault;
+      isInDefault |= !json.has(field.name());
+      try {
+        write(field.schema(), value, path + "." + field.name());
+      } finally {
+        isInDefault = wasInDefault;
+      }
     }
   }
 
@@ -156,6 +170,20 @@ final class JsonToAvro {
       }
     }
     throw first != null ? first : new MismatchException(path, "must be " + describe(schema));
+  }
+
+  private byte[] bytesOf(Schema schema, JsonNode json, String path) throws MismatchException {
+    AvroDecimal decimal = AvroDecimal.of(schema);
+    // A decimal's default is its raw bytes.
+    byte[] value =
+        decimal == null || (isInDefault && json.isTextual())
+            ? latin1(json, path)
+            : decimal.toBytes(json);
+    if (value == null
+        || (schema.getType() == Schema.Type.FIXED && value.length != schema.getFixedSize())) {
+      throw new MismatchException(path, "must be " + describe(schema));
+    }
+    return value;
   }
 
   private static byte[] latin1(JsonNode json, String path) throws MismatchException {

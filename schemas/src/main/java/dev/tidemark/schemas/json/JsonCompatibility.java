@@ -9,6 +9,7 @@ import com.google.re2j.PatternSyntaxException;
 import dev.tidemark.protocol.request.RegexLimit;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -59,6 +60,12 @@ final class JsonCompatibility {
   private final List<String> problems = new ArrayList<>();
   private int steps;
 
+  /** Whether the first problem settles the comparison that is under way. */
+  private boolean isProbing;
+
+  /** Where each choice's search starts, since both sides mostly list the branches in one order. */
+  private final IdentityHashMap<JsonNode, Integer> nextBranch = new IdentityHashMap<>();
+
   JsonCompatibility(JsonDocuments written, JsonDocuments read) {
     this.written = written;
     this.read = read;
@@ -76,6 +83,9 @@ final class JsonCompatibility {
   }
 
   private void compare(WrittenValues writer, JsonNode reader, String path) {
+    if (isProbing && !problems.isEmpty()) {
+      return;
+    }
     steps += 1 + writer.parts().size();
     if (steps > MAX_STEPS
         || writer.types().isEmpty()
@@ -122,22 +132,26 @@ final class JsonCompatibility {
   }
 
   private void compareChoice(WrittenValues writer, JsonNode branches, String path) {
-    List<String> closest = null;
-    for (JsonNode branch : branches) {
-      List<String> found = attempt(writer, branch, path);
-      if (found.isEmpty()) {
+    int first = nextBranch.getOrDefault(branches, 0);
+    for (int i = 0; i < branches.size(); i++) {
+      int index = (first + i) % branches.size();
+      if (attempt(writer, branches.get(index), path, true).isEmpty()) {
+        nextBranch.put(branches, index + 1);
         return;
-      }
-      if (closest == null || distance(found, path) < distance(closest, path)) {
-        closest = found;
       }
     }
     List<WrittenValues> kinds = writer.byKind();
     if (kinds.size() > 1) {
       kinds.forEach(kind -> compareChoice(kind, branches, path));
-    } else {
-      report(path, "none of the reader's alternatives accepts all of the writer's");
-      problems.addAll(requireNonNullElse(closest, List.of()));
+      return;
+    }
+    report(path, "none of the reader's alternatives accepts all of the writer's");
+    if (!isProbing) {
+      branches
+          .valueStream()
+          .map(branch -> attempt(writer, branch, path, false))
+          .min(Comparator.comparingLong(found -> distance(found, path)))
+          .ifPresent(problems::addAll);
     }
   }
 
@@ -149,11 +163,14 @@ final class JsonCompatibility {
   }
 
   /** Compares without reporting. What a failed attempt has assumed does not hold. */
-  private List<String> attempt(WrittenValues writer, JsonNode reader, String path) {
+  private List<String> attempt(WrittenValues writer, JsonNode reader, String path, boolean probes) {
     List<String> before = List.copyOf(problems);
     int assumedBefore = assumedInOrder.size();
+    boolean wasProbing = isProbing;
     problems.clear();
+    isProbing = probes;
     compare(writer, reader, path);
+    isProbing = wasProbing;
     List<String> found = List.copyOf(problems);
     steps += before.size();
     problems.clear();
@@ -237,7 +254,11 @@ final class JsonCompatibility {
     Set<String> names = new LinkedHashSet<>();
     Stream.concat(Stream.of(reader.path("properties")), writer.all("properties"))
         .forEach(properties -> properties.fieldNames().forEachRemaining(names::add));
+    steps += names.size() / 16;
     for (String name : names) {
+      if (isProbing && !problems.isEmpty()) {
+        return;
+      }
       for (JsonNode rule : ofProperty(reader, name)) {
         compare(writer.inside(part -> ofProperty(part, name)), rule, path + "." + name);
       }

@@ -22,6 +22,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.errors.InvalidRegularExpression;
 
 /**
  * Validates records. The library gets a single document with only local references, so it has
@@ -77,7 +78,8 @@ final class JsonValidator {
 
   private SpecificationVersion draft() {
     String named = documents.root().path("$schema").asText();
-    if (named.contains("2020-12")) {
+    if (named.contains("2020-12")
+        || (named.isEmpty() && documents.root().findValue("prefixItems") != null)) {
       return SpecificationVersion.DRAFT_2020_12;
     }
     if (named.contains("2019-09")) {
@@ -113,20 +115,21 @@ final class JsonValidator {
     return target == null ? copy : copy.put("$ref", pointerTo(target));
   }
 
-  /** RE2 matches in linear time. */
+  /**
+   * RE2 matches in linear time. A pattern that is beyond it, such as one with a lookahead, is not
+   * checked, or no record of its schema could be written.
+   */
   private static RegularExpression compile(String regex) {
-    RegexLimit limit = RegexLimit.check(regex);
+    String translated = regex.replaceAll("(?<!\\\\)\\\\u(\\p{XDigit}{4})", "\\\\x{$1}");
     try {
-      Pattern pattern = Pattern.compile(regex);
+      RegexLimit limit = RegexLimit.check(translated);
+      Pattern pattern = Pattern.compile(translated);
       return text -> {
         long unused = limit.stepsFor(text);
         return pattern.matcher(text).find();
       };
-    } catch (PatternSyntaxException e) {
-      throw new IllegalArgumentException(
-          "its pattern '%s' is beyond RE2, so only a client's serializer can check it"
-              .formatted(regex),
-          e);
+    } catch (PatternSyntaxException | InvalidRegularExpression e) {
+      return text -> true;
     }
   }
 

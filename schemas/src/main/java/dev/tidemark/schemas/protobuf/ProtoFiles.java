@@ -39,7 +39,7 @@ import java.util.stream.Stream;
  * Links a file with its imports, which are its references or the files that clients take as known.
  */
 final class ProtoFiles {
-  private static final Map<String, FileDescriptor> WELL_KNOWN =
+  static final Map<String, FileDescriptor> WELL_KNOWN =
       Stream.of(
               AnyProto.getDescriptor(),
               ApiProto.getDescriptor(),

@@ -49,6 +49,9 @@ import kotlin.ranges.IntRange;
  * relative, and its options are not interpreted.
  */
 final class ProtoText {
+  private static final Pattern STRING_OR_COMMENT =
+      Pattern.compile(
+          "(?s)\"(?:[^\"\\\\]++|\\\\.)*+\"?|'(?:[^'\\\\]++|\\\\.)*+'?|//[^\n]*+|/\\*.*?(?:\\*/|\\z)");
   private static final Pattern MAP = Pattern.compile("map<\\s*([^,\\s]+)\\s*,\\s*([^>\\s]+)\\s*>");
   private static final Comparator<Location> IN_FILE =
       Comparator.comparingInt(Location::getLine).thenComparingInt(Location::getColumn);
@@ -72,8 +75,16 @@ final class ProtoText {
   }
 
   static FileDescriptorProto.Builder parse(String text) {
-    ProtoFileElement file =
-        ProtoParser.Companion.parse(Location.get("the schema"), text.replaceFirst("^\uFEFF", ""));
+    // Wire's parser refuses anything after a comment that follows a field.
+    String bare =
+        STRING_OR_COMMENT
+            .matcher(text.replaceFirst("^\uFEFF", ""))
+            .replaceAll(
+                found ->
+                    found.group().startsWith("/")
+                        ? found.group().replaceAll("[^\n]", " ")
+                        : Matcher.quoteReplacement(found.group()));
+    ProtoFileElement file = ProtoParser.Companion.parse(Location.get("the schema"), bare);
     return new ProtoText(file.getSyntax() == Syntax.PROTO_3).file(file);
   }
 

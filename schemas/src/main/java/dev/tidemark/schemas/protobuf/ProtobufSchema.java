@@ -100,6 +100,10 @@ public final class ProtobufSchema implements ParsedSchema {
     List<Descriptor> choices = file.getMessageTypes();
     for (int i = 0; i < length; i++) {
       int index = in.isAtEnd() ? -1 : in.readSInt32();
+      if (index >= 0 && index < choices.size() && choices.get(index).getOptions().getMapEntry()) {
+        // No record is a map's entry. Confluent's JavaScript client does not count them.
+        choices = choices.stream().filter(one -> !one.getOptions().getMapEntry()).toList();
+      }
       if (index < 0 || index >= choices.size()) {
         if (length < MIN_TAG_AS_LENGTH) {
           throw new IOException("it names a message that the schema lacks");
@@ -152,6 +156,8 @@ public final class ProtobufSchema implements ParsedSchema {
   }
 
   private JsonFormat.TypeRegistry types() {
-    return JsonFormat.TypeRegistry.newBuilder().add(file.getMessageTypes()).build();
+    var types = JsonFormat.TypeRegistry.newBuilder().add(file.getMessageTypes());
+    ProtoFiles.WELL_KNOWN.values().forEach(known -> types.add(known.getMessageTypes()));
+    return types.build();
   }
 }

@@ -91,7 +91,10 @@ record ManagedTopic(LocalBroker local, Caller self) {
 
   private void adopt(Deadline deadline) throws IOException {
     var request =
-        AdminRequests.alterConfig(ConfigResource.Type.TOPIC, NAME, SchemasTopic.MANAGED, "true");
+        AdminRequests.alterConfigs(
+            ConfigResource.Type.TOPIC,
+            NAME,
+            Map.of(SchemasTopic.MANAGED, "true", TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG, "1"));
     var response =
         (IncrementalAlterConfigsResponseData)
             self.call("", 0, request, ALTER_CONFIGS_VERSION, deadline.remainingMs());
