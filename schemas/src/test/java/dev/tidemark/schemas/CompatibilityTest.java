@@ -42,6 +42,7 @@ class CompatibilityTest {
       {'type':'array','items':{'type':'record','name':'In','fields':[]}} | {'type':'array','items':{'type':'record','name':'In','fields':[{'name':'g','type':'int'}]}} | field 'f.g' ... needs a default
       ['null',{'type':'record','name':'In','fields':[]}] | ['null',{'type':'record','name':'In','fields':[{'name':'g','type':'int'}]}] | field 'f.g' ... needs a default
       ['null',{'type':'record','name':'In','fields':[{'name':'g','type':['null','string']}]}] | ['null',{'type':'record','name':'In','fields':[{'name':'g','type':['null','int']}]}] | field 'f.g' ... string cannot be read
+      {'type':'record','name':'In','fields':[]} | {'type':'record','name':'In','fields':[{'name':'g','type':'int','default':'0'}]} | field 'f.g' ... default is not of its type
       /* a comment */ 'int' | 'long' |
       """)
   void avro(String writer, String reader, String expected) {
@@ -162,6 +163,10 @@ class CompatibilityTest {
                       avroType(shape, detail, name + "r", depth + 1),
                       detail.nextBoolean() ? ",'default':null" : "");
         };
+    // Avro's checker does not look at a default, so only a nullable field keeps its own.
+    if (!type.matches("\\{'type':'record',[^{]*\\{[^{]*?,'type':\\['null'.*")) {
+      type = type.replaceFirst(",'default':null}]}$", "}]}");
+    }
     return detail.nextInt(3) == 0 ? "['null'," + type + "]" : type;
   }
 

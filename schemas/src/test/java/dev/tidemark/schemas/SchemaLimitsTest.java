@@ -52,6 +52,8 @@ class SchemaLimitsTest {
         "{'type':'record','name':'A','fields':[{'name':'b','type':{'type':'record','name':'B','fields':[{'name':'a','type':'A'}]}}]}",
         "circular");
     assertRejected("JSON", "{'allOf':[{'$ref':'#'}]}", "circular");
+    assertRejected("JSON", "{'minimum':'0'}", "minimum must be a number");
+    assertRejected("JSON", "{'required':'n'}", "required must be an array");
     for (int i = 0; i < 2; i++) {
       log.write(
           "{'keytype':'SCHEMA','subject':'r%d','version':1,'magic':1}".formatted(i),

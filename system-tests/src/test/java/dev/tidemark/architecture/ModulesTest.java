@@ -53,7 +53,7 @@ class ModulesTest {
       link:      . call config net sasl survey tls
       diagnosis: call contract http metrics survey
       declared:  call diagnosis survey
-      registry:  call http survey
+      registry:  call contract http survey
       records:   call http registry
       dashboard: call contract http records registry survey
       join:      . call fs

@@ -39,7 +39,8 @@ final class InputSchemas {
 
   @Mixin RegistryOptions registry = new RegistryOptions();
 
-  private final Map<String, Function<String, byte[]>> encoders = new HashMap<>();
+  /** For the "key" and the "value", by the Protobuf message that a line names; "" if none. */
+  private final Map<String, Function<String, Function<String, byte[]>>> encoders = new HashMap<>();
 
   void connect(BootstrapOptions bootstrap) throws CommandException {
     if ((keyMessage != null && keySubject == null)
@@ -55,11 +56,19 @@ final class InputSchemas {
     }
     RecordCodec codec = new RecordCodec(registry.client(bootstrap));
     if (keySubject != null) {
-      encoders.put("key", codec.encoder(keySubject, keyMessage));
+      encoders.put("key", byMessage(codec, keySubject, keyMessage));
     }
     if (valueSubject != null) {
-      encoders.put("value", codec.encoder(valueSubject, valueMessage));
+      encoders.put("value", byMessage(codec, valueSubject, valueMessage));
     }
+  }
+
+  private static Function<String, Function<String, byte[]>> byMessage(
+      RecordCodec codec, String subject, @Nullable String given) {
+    Map<String, Function<String, byte[]>> known =
+        new HashMap<>(Map.of("", codec.encoder(subject, given)));
+    return named ->
+        known.computeIfAbsent(given == null ? named : "", one -> codec.encoder(subject, one));
   }
 
   /** Whether the "key" or "value" has a schema. */
@@ -69,12 +78,20 @@ final class InputSchemas {
 
   /** Returns the bytes as they are if that part has no schema. */
   byte @Nullable [] encode(String part, byte @Nullable [] json) throws InvalidLineException {
-    Function<String, byte[]> encoder = encoders.get(part);
+    return encode(part, json, "");
+  }
+
+  /** The option's Protobuf message wins over the one that the line names. */
+  byte @Nullable [] encode(String part, byte @Nullable [] json, String message)
+      throws InvalidLineException {
+    var encoder = encoders.get(part);
     if (encoder == null || json == null) {
       return json;
     }
     try {
-      return encoder.apply(UTF_8.newDecoder().decode(ByteBuffer.wrap(json)).toString());
+      return encoder
+          .apply(message)
+          .apply(UTF_8.newDecoder().decode(ByteBuffer.wrap(json)).toString());
     } catch (CharacterCodingException e) {
       throw new InvalidLineException("has a " + part + " that is not UTF-8", "convert the input");
     } catch (RegistryException e) {

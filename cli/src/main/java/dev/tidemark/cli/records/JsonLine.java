@@ -42,8 +42,8 @@ final class JsonLine {
           .build();
 
   /**
-   * The topic, offset, schemas and errors describe a record that was read, and have no effect on a
-   * write.
+   * The topic, offset, schemas and errors describe a record that was read. Of these, a write uses
+   * only a schema's Protobuf message.
    */
   private static final Set<String> FIELDS =
       Set.of(
@@ -173,7 +173,8 @@ final class JsonLine {
     }
     // Consumers would prefer the id in that header to the one that the encoder writes.
     headers.removeIf(header -> header.key().equals(RecordCodec.idHeaderOf(part)));
-    return schemas.encode(part, bytes(record, part));
+    return schemas.encode(
+        part, bytes(record, part), record.path(part + "Schema").path("message").asText(""));
   }
 
   /** The text of an object or array as it is: parsing and printing it could change its numbers. */

@@ -1,4 +1,7 @@
 package dev.tidemark.cli.schema;
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.tidemark.schemas.RegistryError;
+import dev.tidemark.schemas.RegistryException;
 
 import dev.tidemark.cli.common.BootstrapOptions;
 import dev.tidemark.cli.common.CommandException;
@@ -29,6 +32,21 @@ abstract class RegistryCommand implements Callable<Integer> {
           "the subject is missing; a topic's values usually have the subject TOPIC-value");
     }
     return "/subjects/" + RegistryClient.encode(subject);
+  }
+
+  /** A new subject is no error, but a mistyped one looks the same. */
+  static void warnIfNew(RegistryClient client, String subject) throws CommandException {
+    try {
+      JsonNode unused = client.get(pathOf(subject) + "/versions");
+    } catch (RegistryException e) {
+      if (e.error() != RegistryError.SUBJECT_NOT_FOUND) {
+        throw e;
+      }
+      System.err.println(
+          "Warning: the subject "
+              + TextTable.escape(subject)
+              + " has no schema yet; see 'tidemark schema list'.");
+    }
   }
 
   static void printLine(String text) {

@@ -140,12 +140,18 @@ public final class RegistryOptions {
     String remedy =
         switch (failure.error()) {
           case UNAUTHENTICATED ->
-              "; give --command-config with a SASL password and an https URL, or with basic.auth.user.info";
+              "; give --command-config with basic.auth.user.info, or with a SASL password if the URL is https or loopback";
           case UNAVAILABLE -> "; check --registry, and tidemark.schemas.listener on the brokers";
           case SUBJECT_NOT_FOUND -> "; see 'tidemark schema list'";
           default -> "";
         };
     return CommandException.failed(
-        TextTable.escape(failure.getMessage().replaceFirst("\\.$", "")) + remedy, failure);
+        TextTable.escape(
+                failure
+                    .getMessage()
+                    .replaceFirst("\\.$", "")
+                    .replaceFirst("Add (force|permanent)=true", "Add --$1"))
+            + remedy,
+        failure);
   }
 }

@@ -25,6 +25,7 @@ final class SchemaCheckCommand extends RegistryCommand {
                 + "/versions?verbose=true&normalize="
                 + schema.normalizes,
             schema.body(client));
+    warnIfNew(client, schema.subject);
     boolean isCompatible = verdict.path("is_compatible").asBoolean();
     output.print(
         verdict,

@@ -40,6 +40,9 @@ final class SchemaConfigCommand extends RegistryCommand {
       description = "readwrite, readonly or import; 'default' removes the setting.")
   @Nullable String mode;
 
+  @Option(names = "--force", description = "Allow the mode import although there are schemas.")
+  boolean forces;
+
   @Override
   void run(RegistryClient client) throws CommandException {
     if (level != null && mode != null) {
@@ -48,7 +51,10 @@ final class SchemaConfigCommand extends RegistryCommand {
     }
     String scope = subject == null ? "" : pathOf(subject).substring("/subjects".length());
     set(client, "/config" + scope, "compatibility", level);
-    set(client, "/mode" + scope, "mode", mode);
+    set(client, "/mode" + scope + (forces ? "?force=true" : ""), "mode", mode);
+    if (subject != null) {
+      warnIfNew(client, subject);
+    }
     ObjectNode now =
         JsonText.object()
             .put(

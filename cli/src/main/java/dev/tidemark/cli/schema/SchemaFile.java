@@ -18,8 +18,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -109,6 +111,11 @@ final class SchemaFile {
           .replaceFirst("^\uFEFF", "");
     } catch (CharacterCodingException e) {
       throw CommandException.failed(file + " is not UTF-8; save it in that encoding", e);
+    } catch (NoSuchFileException e) {
+      throw CommandException.failed(
+          "there is no file " + file + "; give the subject first, and then the schema's file", e);
+    } catch (AccessDeniedException e) {
+      throw CommandException.failed("this user may not read " + file, e);
     } catch (IOException | InvalidPathException e) {
       throw CommandException.failed("cannot read " + file + ": " + FailureText.of(e), e);
     }

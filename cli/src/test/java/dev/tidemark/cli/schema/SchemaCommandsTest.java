@@ -85,6 +85,11 @@ class SchemaCommandsTest {
             run("schema register life-value - --type avro", out("schema get life-value 1")).out())
         .contains("as version 1");
     assertThat(out("schema delete life-value 1")).contains("Soft-deleted version 1 of life-value.");
+    run("schema delete life-value 1", "").requireRejected(ExitCodes.FAILURE, "Add --permanent");
+    run("schema config life-value --mode import", "")
+        .requireRejected(ExitCodes.FAILURE, "Add --force");
+    assertThat(out("schema config life-value --mode import --force")).contains("IMPORT");
+    out("schema config life-value --mode default");
     assertThat(out("schema list life-value --deleted")).contains("1 (deleted)");
     assertThat(out("schema config life-value --compatibility default")).contains("BACKWARD");
   }
@@ -116,7 +121,8 @@ class SchemaCommandsTest {
     assertThat(text.err()).contains("Schema 999 not found");
     String first = out("consume orders --from-beginning --max-messages 1 --decode --format json");
     assertThat(first).contains("\"valueJson\":{\"id\":9007199254740993}", "\"message\":\"Key\"");
-    run("produce copy --format json" + schemas, first).requireSuccess();
+    run("produce copy --format json" + schemas.replace(" --key-message Key", ""), first)
+        .requireSuccess();
     assertThat(plain("consume copy --from-beginning -e --key-separator |", "").out())
         .isEqualTo(
             plain("consume orders --from-beginning --max-messages 1 --key-separator |", "").out());
@@ -127,6 +133,11 @@ class SchemaCommandsTest {
 
   @Test
   void mistakesNameTheirRemedy() throws IOException {
+    assertThat(
+            run("schema check typo-value " + file("t.avsc", "\"int\""), "").requireSuccess().err())
+        .contains("typo-value has no schema yet");
+    run("schema check t.avsc typo-value", "")
+        .requireRejected(ExitCodes.FAILURE, "there is no file typo-value");
     plain("schema list", "").requireRejected(ExitCodes.USAGE, "--registry URL");
     plain("schema list --registry localhost:8081", "").requireRejected(ExitCodes.USAGE, "http://");
     plain("consume t --decode --registry http://127.0.0.1:" + FreePorts.take(1).get(0), "")

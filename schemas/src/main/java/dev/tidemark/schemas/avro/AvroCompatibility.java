@@ -9,6 +9,7 @@ import java.util.Set;
 import org.apache.avro.Schema;
 import org.apache.avro.Schema.Type;
 import org.apache.avro.SchemaCompatibility;
+import org.apache.avro.util.internal.Accessor;
 
 /**
  * The rules of Avro's schema resolution. Avro's own checker names no field within a union, and
@@ -114,6 +115,8 @@ final class AvroCompatibility {
       compare(written.schema(), field.schema(), path);
     } else if (!field.hasDefaultValue()) {
       report(path, "a field that the writer lacks needs a default");
+    } else if (!JsonToAvro.hasShapeOfAny(field.schema(), Accessor.defaultValue(field))) {
+      report(path, "its default is not of its type");
     }
   }
 }

@@ -94,6 +94,13 @@ final class JsonToAvro {
     }
   }
 
+  /** Looks only at the top of the value, and accepts any branch of a union. */
+  static boolean hasShapeOfAny(Schema schema, JsonNode json) {
+    return schema.isUnion()
+        ? schema.getTypes().stream().anyMatch(branch -> hasShapeOf(branch, json))
+        : hasShapeOf(schema, json);
+  }
+
   private static boolean hasShapeOf(Schema schema, JsonNode json) {
     if (AvroDecimal.of(schema) != null) {
       return json.isNumber() || json.isTextual();

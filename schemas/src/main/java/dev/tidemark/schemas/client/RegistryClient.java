@@ -70,14 +70,19 @@ public final class RegistryClient implements SchemaSource {
         preferred = index;
         return response;
       } catch (IOException e) {
-        failures.add(
-            urls.get(index)
-                + ": "
-                + (e instanceof ConnectException ? "it accepts no connection" : e.getMessage()));
+        failures.add(urls.get(index) + ": " + reasonOf(e));
       }
     }
     throw RegistryError.UNAVAILABLE.because(
         "The schema registry is not available (" + String.join("; ", failures) + ").");
+  }
+
+  private static String reasonOf(IOException failure) {
+    String reason = String.valueOf(failure.getMessage());
+    if (reason.contains("unrecognized SSL message")) {
+      return "it has no TLS, so try http://";
+    }
+    return failure instanceof ConnectException ? "it accepts no connection" : reason;
   }
 
   private JsonNode exchange(String method, String url, @Nullable JsonNode body) throws IOException {

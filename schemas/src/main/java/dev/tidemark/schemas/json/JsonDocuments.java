@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +50,9 @@ final class JsonDocuments {
   /** These apply their subschemas to the same value, so a cycle through them never ends. */
   private static final List<String> IN_PLACE_KEYWORDS =
       List.of("allOf", "anyOf", "oneOf", "not", "if", "then", "else");
+
+  private static final Pattern NUMBER_KEYWORD =
+      Pattern.compile("(min|max)(imum|Length|Items|Properties|Contains)|multipleOf");
 
   private static final int MAX_CHAIN = 100;
 
@@ -116,6 +120,10 @@ final class JsonDocuments {
             .forEach(one -> add(one.getValue(), base, "'" + one.getKey() + "' in " + keyword));
       } else if (keyword.equals("dependencies")) {
         value.valueStream().filter(JsonNode::isObject).forEach(one -> add(one, base, keyword));
+      } else if (NUMBER_KEYWORD.matcher(keyword).matches()) {
+        require(value.isNumber(), keyword + " must be a number");
+      } else if (keyword.equals("required")) { // a boolean in draft 3
+        require(value.isArray() || value.isBoolean(), "required must be an array");
       } else if (keyword.equals("enum")) {
         require(value.isArray(), "enum must be an array");
       }

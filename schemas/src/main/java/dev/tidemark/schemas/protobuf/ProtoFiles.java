@@ -128,7 +128,7 @@ final class ProtoFiles {
         resource == null ? null : ProtoFiles.class.getResourceAsStream(resource)) {
       if (in == null) {
         throw new IllegalArgumentException(
-            "the import '%s' is not among its references. Register that file, and list it as a reference of that name"
+            "the import '%s' is not among its references. Register that file, and list it as a reference named '%1$s'"
                 .formatted(name));
       }
       return new String(in.readAllBytes(), UTF_8);

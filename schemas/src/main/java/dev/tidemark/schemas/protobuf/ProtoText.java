@@ -51,7 +51,7 @@ import kotlin.ranges.IntRange;
 final class ProtoText {
   private static final Pattern STRING_OR_COMMENT =
       Pattern.compile(
-          "(?s)\"(?:[^\"\\\\]++|\\\\.)*+\"?|'(?:[^'\\\\]++|\\\\.)*+'?|//[^\n]*+|/\\*.*?(?:\\*/|\\z)");
+          "(?s)\"(?:[^\"\\\\]++|\\\\.)*+\"?|'(?:[^'\\\\]++|\\\\.)*+'?|//[^\r\n]*+|/\\*.*?(?:\\*/|\\z)");
   private static final Pattern MAP = Pattern.compile("map<\\s*([^,\\s]+)\\s*,\\s*([^>\\s]+)\\s*>");
   private static final Comparator<Location> IN_FILE =
       Comparator.comparingInt(Location::getLine).thenComparingInt(Location::getColumn);

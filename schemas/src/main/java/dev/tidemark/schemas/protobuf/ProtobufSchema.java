@@ -6,6 +6,7 @@ import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
 import dev.tidemark.schemas.JsonText;
 import dev.tidemark.schemas.format.LimitedText;
@@ -120,9 +121,19 @@ public final class ProtobufSchema implements ParsedSchema {
   public byte[] encode(Content content) throws IOException {
     Descriptor type = content.messageType() == null ? first() : find(content.messageType());
     DynamicMessage.Builder message = DynamicMessage.newBuilder(type);
-    JsonFormat.parser()
-        .usingTypeRegistry(types())
-        .merge(JsonText.parse(content.json()).toString(), message);
+    try {
+      JsonFormat.parser()
+          .usingTypeRegistry(types())
+          .merge(JsonText.parse(content.json()).toString(), message);
+    } catch (InvalidProtocolBufferException e) {
+      boolean hasChoice = content.messageType() == null && file.getMessageTypes().size() > 1;
+      throw hasChoice
+          ? new IOException(
+              e.getMessage()
+                  + ". For another than the first message, name it, as with --value-message",
+              e)
+          : e;
+    }
     Deque<Integer> indexes = new ArrayDeque<>();
     for (Descriptor at = type; at != null && !type.equals(first()); at = at.getContainingType()) {
       indexes.addFirst(at.getIndex());

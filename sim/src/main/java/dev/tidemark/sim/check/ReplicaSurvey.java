@@ -153,7 +153,10 @@ public final class ReplicaSurvey {
         .filter(
             one -> {
               PartitionReplica role = one.replica.role();
-              return role != null && role.marks().copied().endOffset() > 0;
+              // An empty log has nothing to vote on, and is compared only once it has a record.
+              return role != null
+                  && role.marks().copied().endOffset() > 0
+                  && one.log.sizeInBytes() > 0;
             })
         .map(one -> one.log.id() + " on node " + one.nodeId)
         .toList();
