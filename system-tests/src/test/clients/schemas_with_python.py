@@ -21,7 +21,12 @@ from confluent_kafka.schema_registry.protobuf import (
     ProtobufSerializer,
 )
 from confluent_kafka.serialization import MessageField, SerializationContext
-from google.protobuf import descriptor_pb2, descriptor_pool, message_factory, text_format
+from google.protobuf import (
+    descriptor_pb2,
+    descriptor_pool,
+    message_factory,
+    text_format,
+)
 from google.protobuf import timestamp_pb2 as timestamp
 
 TIMEOUT_S = 60
@@ -68,7 +73,9 @@ def write(version: int) -> None:
     order = {"id": f"python-{version}"} | ({"note": "new"} if version == 2 else {})
     fields = [{"name": "id", "type": "string"}]
     fields += [{"name": "note", "type": "string", "default": ""}] * (version - 1)
-    avro = json.dumps({"type": "record", "name": "Order", "namespace": "shop", "fields": fields})
+    avro = json.dumps(
+        {"type": "record", "name": "Order", "namespace": "shop", "fields": fields}
+    )
     closed = {
         "type": "object",
         "properties": {name: {"type": "string"} for name in order},

@@ -1,5 +1,7 @@
 package dev.tidemark.cli.topic;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.tidemark.cli.cluster.Topics;
 import dev.tidemark.cli.common.AdminCommand;
 import dev.tidemark.cli.common.CommandException;
@@ -52,7 +54,8 @@ final class TopicDeleteCommand extends AdminCommand {
     ConfigEntry managed;
     try {
       managed =
-          admin.describeConfigs(List.of(topic)).all().get().get(topic).get(SchemasTopic.MANAGED);
+          requireNonNull(admin.describeConfigs(List.of(topic)).all().get().get(topic))
+              .get(SchemasTopic.MANAGED);
     } catch (ExecutionException e) {
       return; // the deletion reports a missing topic, and needs no DescribeConfigs
     }

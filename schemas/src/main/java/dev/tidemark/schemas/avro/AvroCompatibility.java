@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.avro.Schema;
-import org.apache.avro.Schema.Type;
 import org.apache.avro.SchemaCompatibility;
 import org.apache.avro.util.internal.Accessor;
 
@@ -18,13 +17,13 @@ import org.apache.avro.util.internal.Accessor;
 final class AvroCompatibility {
   private static final int MAX_PROBLEMS = 20;
   private static final int MAX_STEPS = 1_000_000;
-  private static final Map<Type, Set<Type>> PROMOTIONS =
+  private static final Map<Schema.Type, Set<Schema.Type>> PROMOTIONS =
       Map.of(
-          Type.INT, Set.of(Type.LONG, Type.FLOAT, Type.DOUBLE),
-          Type.LONG, Set.of(Type.FLOAT, Type.DOUBLE),
-          Type.FLOAT, Set.of(Type.DOUBLE),
-          Type.STRING, Set.of(Type.BYTES),
-          Type.BYTES, Set.of(Type.STRING));
+          Schema.Type.INT, Set.of(Schema.Type.LONG, Schema.Type.FLOAT, Schema.Type.DOUBLE),
+          Schema.Type.LONG, Set.of(Schema.Type.FLOAT, Schema.Type.DOUBLE),
+          Schema.Type.FLOAT, Set.of(Schema.Type.DOUBLE),
+          Schema.Type.STRING, Set.of(Schema.Type.BYTES),
+          Schema.Type.BYTES, Set.of(Schema.Type.STRING));
 
   private final Set<List<String>> compared = new HashSet<>();
   private final List<String> problems = new ArrayList<>();
@@ -91,9 +90,9 @@ final class AvroCompatibility {
     if (!compared.add(List.of(writer.getFullName(), reader.getFullName()))) {
       return;
     }
-    if (reader.getType() == Type.RECORD) {
+    if (reader.getType() == Schema.Type.RECORD) {
       reader.getFields().forEach(field -> compareField(writer, field, path + "." + field.name()));
-    } else if (reader.getType() == Type.ENUM) {
+    } else if (reader.getType() == Schema.Type.ENUM) {
       steps += writer.getEnumSymbols().size();
       List<String> missing =
           writer.getEnumSymbols().stream().filter(one -> !reader.hasEnumSymbol(one)).toList();

@@ -334,7 +334,7 @@ final class JsonCompatibility {
                 .map(own -> own.path(rule.getKey()))
                 .anyMatch(
                     own ->
-                        own.isArray() && rule.getValue().isArray()
+                        (own.isArray() && rule.getValue().isArray())
                             ? own.valueStream()
                                 .collect(Collectors.toSet())
                                 .containsAll(rule.getValue().valueStream().toList())

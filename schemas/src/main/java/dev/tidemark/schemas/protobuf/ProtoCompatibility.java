@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNullElse;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor.Type;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import java.util.ArrayDeque;
@@ -21,13 +20,19 @@ import org.jspecify.annotations.Nullable;
 /** The rules of "Updating a message type" in Protobuf's language guide. Fields match by number. */
 final class ProtoCompatibility {
   /** The types of each set have the same encoding. */
-  private static final List<Set<Type>> INTERCHANGEABLE =
+  private static final List<Set<FieldDescriptor.Type>> INTERCHANGEABLE =
       List.of(
-          EnumSet.of(Type.INT32, Type.UINT32, Type.INT64, Type.UINT64, Type.BOOL, Type.ENUM),
-          EnumSet.of(Type.SINT32, Type.SINT64),
-          EnumSet.of(Type.STRING, Type.BYTES),
-          EnumSet.of(Type.FIXED32, Type.SFIXED32),
-          EnumSet.of(Type.FIXED64, Type.SFIXED64));
+          EnumSet.of(
+              FieldDescriptor.Type.INT32,
+              FieldDescriptor.Type.UINT32,
+              FieldDescriptor.Type.INT64,
+              FieldDescriptor.Type.UINT64,
+              FieldDescriptor.Type.BOOL,
+              FieldDescriptor.Type.ENUM),
+          EnumSet.of(FieldDescriptor.Type.SINT32, FieldDescriptor.Type.SINT64),
+          EnumSet.of(FieldDescriptor.Type.STRING, FieldDescriptor.Type.BYTES),
+          EnumSet.of(FieldDescriptor.Type.FIXED32, FieldDescriptor.Type.SFIXED32),
+          EnumSet.of(FieldDescriptor.Type.FIXED64, FieldDescriptor.Type.SFIXED64));
 
   private final List<String> problems = new ArrayList<>();
   private final Set<List<Descriptor>> seen = new HashSet<>();
@@ -124,9 +129,11 @@ final class ProtoCompatibility {
       report(read, "a field cannot start or stop being required");
     }
     boolean areMaps = written.isMapField() && read.isMapField();
-    if (areMaps || (written.getType() == Type.MESSAGE && typeOf(written).equals(typeOf(read)))) {
+    if (areMaps
+        || (written.getType() == FieldDescriptor.Type.MESSAGE
+            && typeOf(written).equals(typeOf(read)))) {
       compareLater(written.getMessageType(), read.getMessageType());
-    } else if (written.getType() == Type.MESSAGE
+    } else if (written.getType() == FieldDescriptor.Type.MESSAGE
         || !areInterchangeable(written.getType(), read.getType())) {
       report(read, "%s cannot be read as %s".formatted(typeOf(written), typeOf(read)));
     } else if (written.isRepeated() != read.isRepeated()
@@ -141,13 +148,14 @@ final class ProtoCompatibility {
     return field.isRepeated() || (field.hasPresence() && field.getRealContainingOneof() == null);
   }
 
-  private static boolean areInterchangeable(Type written, Type read) {
+  private static boolean areInterchangeable(
+      FieldDescriptor.Type written, FieldDescriptor.Type read) {
     return written == read
         || INTERCHANGEABLE.stream().anyMatch(set -> set.contains(written) && set.contains(read));
   }
 
   private static String typeOf(FieldDescriptor field) {
-    return field.getType() == Type.MESSAGE
+    return field.getType() == FieldDescriptor.Type.MESSAGE
         ? "message " + field.getMessageType().getFullName()
         : ProtoText.nameOf(field.getType().toProto());
   }

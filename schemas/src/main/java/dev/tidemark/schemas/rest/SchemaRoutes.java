@@ -134,8 +134,7 @@ final class SchemaRoutes {
   /** Rules can encrypt fields, so a version must never lose them silently. */
   private void requireNoRules(Subject subject, Settings settings) {
     StoredVersion latest = subject.find(SchemaSource.LATEST, false);
-    if (!body.path("ruleSet").isEmpty()
-            && body.get("ruleSet").valueStream().anyMatch(rules -> !rules.isEmpty())
+    if (body.path("ruleSet").valueStream().anyMatch(rules -> !rules.isEmpty())
         || (latest != null && latest.has("ruleSet"))
         || Stream.of("defaultRuleSet", "overrideRuleSet")
             .anyMatch(key -> !settings.config().path(key).isEmpty())) {

@@ -174,7 +174,7 @@ public final class SchemaStore {
     if (change.grows() && change.state().heapBytes() > maxHeapBytes / 2) {
       throw RegistryError.NOT_PERMITTED.because(
           "The registry has reached its %d MB of this node's heap. Delete subjects permanently, or raise -Xmx on all brokers."
-              .formatted(maxHeapBytes / 2 >> 20));
+              .formatted((maxHeapBytes / 2) >> 20));
     }
   }
 
