@@ -33,8 +33,19 @@ public final class EnginePack {
   /** Rewrites the testkit's classes in place. None of them may be loaded yet. */
   public static void rewrite(Path classes) throws IOException {
     Path engine = classes.resolve(ENGINE);
-    gatherRare(engine.resolve("org/bouncycastle"), engine.resolve("rare.classes"));
-    gatherRare(engine.resolve("org/apache/kafka/shaded"), engine.resolve("telemetry.classes"));
+    gatherRare(engine, "rare.classes", "org/bouncycastle");
+    gatherRare(engine, "telemetry.classes", "org/apache/kafka/shaded");
+    gatherRare(
+        engine,
+        "formats.classes",
+        "org/apache/avro",
+        "com/google/protobuf",
+        "com/google/gson",
+        "com/networknt",
+        "com/ethlo",
+        "com/squareup",
+        "kotlin",
+        "okio");
     for (Path root : List.of(engine, classes.resolve("dev/tidemark/testkit"))) {
       for (Path file : classFiles(root)) {
         simplify(file, root.equals(engine));
@@ -64,27 +75,29 @@ public final class EnginePack {
   }
 
   /**
-   * Moves a library's classes into a file that RareClasses reads. Does nothing if an earlier build
+   * Moves libraries' classes into a file that RareClasses reads. Does nothing if an earlier build
    * has already moved them.
    */
-  private static void gatherRare(Path library, Path packed) throws IOException {
-    if (!Files.exists(library)) {
-      return;
-    }
+  private static void gatherRare(Path engine, String packed, String... libraries)
+      throws IOException {
     Map<String, byte[]> classes = new TreeMap<>();
-    for (Path file : classFiles(library)) {
-      ClassReader reader = new ClassReader(Files.readAllBytes(file));
-      if (!UNUSED.matcher(reader.getClassName()).lookingAt()) {
-        ClassWriter writer = new ClassWriter(0);
-        reader.accept(writer, ClassReader.SKIP_DEBUG);
-        classes.put(reader.getClassName().replace('/', '.'), writer.toByteArray());
+    for (Path library : Stream.of(libraries).map(engine::resolve).filter(Files::exists).toList()) {
+      for (Path file : classFiles(library)) {
+        ClassReader reader = new ClassReader(Files.readAllBytes(file));
+        if (!UNUSED.matcher(reader.getClassName()).lookingAt()) {
+          ClassWriter writer = new ClassWriter(0);
+          reader.accept(writer, ClassReader.SKIP_DEBUG);
+          classes.put(reader.getClassName().replace('/', '.'), writer.toByteArray());
+        }
+      }
+      try (Stream<Path> all = Files.walk(library)) {
+        for (Path file : all.sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(file);
+        }
       }
     }
-    writeClasses(packed, classes);
-    try (Stream<Path> all = Files.walk(library)) {
-      for (Path file : all.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
+    if (!classes.isEmpty()) {
+      writeClasses(engine.resolve(packed), classes);
     }
   }
 

@@ -5,15 +5,27 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Bouncy Castle classes, which only some private key formats need, and those of client
- * telemetry. Each library is stored in one file, which takes less than half the space of thousands
- * of jar entries.
+ * The Bouncy Castle classes, which only some private key formats need, those of client telemetry,
+ * and those of the schema formats. Each group is stored in one file, which takes less than half the
+ * space of thousands of jar entries.
  */
 final class RareClasses {
+  private static final List<String> FORMATS =
+      List.of(
+          "org.apache.avro.",
+          "com.google.protobuf.",
+          "com.google.gson.",
+          "com.networknt.",
+          "com.ethlo.",
+          "com.squareup.",
+          "kotlin.",
+          "okio.");
+
   private RareClasses() {}
 
   /**
@@ -22,6 +34,11 @@ final class RareClasses {
   static @Nullable String fileOf(String className) {
     if (className.startsWith("org.bouncycastle.")) {
       return "rare.classes";
+    }
+    for (String library : FORMATS) {
+      if (className.startsWith(library)) {
+        return "formats.classes";
+      }
     }
     return className.startsWith("org.apache.kafka.shaded.") ? "telemetry.classes" : null;
   }

@@ -51,7 +51,7 @@ public final class RecordRoutes {
   private static final int CHEAP_BODY_BYTES = 32 << 10;
   private static final short ACKS_ALL = -1;
   private static final String[] PRODUCE_PARAMETERS = {
-    "acks", "key", "timeout-ms", "key-schema", "key-message", "value-schema", "value-message"
+    "acks", "key", "key-schema", "key-message", "value-schema", "value-message", "timeout-ms"
   };
 
   private final LocalBroker local;
