@@ -37,7 +37,7 @@ class PackedEngineIT {
 
   @Test
   void theJarIsSmall() throws Exception {
-    assertThat(Files.size(testkitJar())).as("bytes of the jar").isLessThan(53L << 20);
+    assertThat(Files.size(testkitJar())).as("bytes of the jar").isLessThan(50L << 20);
   }
 
   @Test
