@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -53,6 +54,8 @@ public final class ReturningNode {
 
   /** Release 0.3.0 logs this error if its periodic check meets an ordinary election. */
   private static final String IN_ELECTION = "is offline: quorum commit needs the logs";
+
+  private static final Pattern REBUILT = Pattern.compile("damaged indexes of (.*\\.log) ");
 
   private final NodeUnderTest node;
   private int runStart;
@@ -108,14 +111,22 @@ public final class ReturningNode {
   public void requireNoComplaint() throws IOException {
     boolean isLastRelease =
         log().contains("Tidemark " + PreviousRelease.last().version() + " starts");
-    assertThat(log().lines())
+    String log = log();
+    assertThat(log.lines())
         .as("complaints of node %d", node.id())
         .filteredOn(line -> COMPLAINT.matcher(line).find() && !line.contains(CLOSED_LOG))
         .filteredOn(line -> !(isLastRelease && line.contains(IN_ELECTION)))
+        .filteredOn(line -> !followsInterruptedCompaction(line, log))
         .isEmpty();
     assertThat(new FileDirectory(node.dataDir()).list())
         .as("replicas that node %d has set aside", node.id())
         .noneMatch(name -> name.endsWith("-damaged") || name.endsWith("-stray"));
+  }
+
+  /** After a kill in the middle of a swap, every release deletes that segment's indexes itself. */
+  private static boolean followsInterruptedCompaction(String line, String log) {
+    Matcher rebuilt = REBUILT.matcher(line);
+    return rebuilt.find() && log.contains("interrupted compaction: " + rebuilt.group(1) + ".swap");
   }
 
   /** Waits until the running node has applied {@code feature upgrade}. */
