@@ -1,13 +1,13 @@
 package dev.tidemark.cli.schema;
-import com.fasterxml.jackson.databind.JsonNode;
-import dev.tidemark.schemas.RegistryError;
-import dev.tidemark.schemas.RegistryException;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.tidemark.cli.common.BootstrapOptions;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.ExitCodes;
 import dev.tidemark.cli.common.OutputOptions;
 import dev.tidemark.cli.common.TextTable;
+import dev.tidemark.schemas.RegistryError;
+import dev.tidemark.schemas.RegistryException;
 import dev.tidemark.schemas.client.RegistryClient;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
