@@ -13,7 +13,8 @@ import java.util.function.IntSupplier;
  * test can then kill any broker, as if a load balancer stood before them. Thread-safe.
  */
 final class RegistryPort implements AutoCloseable {
-  private final ServerSocket listener = new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"));
+  private final ServerSocket listener =
+      new ServerSocket(0, 0, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}));
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
   private final IntSupplier brokerPort;
 
