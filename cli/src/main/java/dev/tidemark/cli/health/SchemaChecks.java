@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.AuthorizationException;
 
 /**
  * The findings of {@code doctor} about the built-in schema registry. Only the command reads its
@@ -33,7 +34,7 @@ final class SchemaChecks {
                   List.of(TOPIC),
                   List.of(SchemasTopic.MANAGED, POLICY))
               .getOrDefault(TOPIC, Map.of());
-    } catch (IOException e) {
+    } catch (IOException | AuthorizationException e) {
       return diagnosis; // the other checks report a broker that fails, and hidden topics
     }
     if (!SchemasTopic.isManaged(configs)) {
@@ -63,7 +64,7 @@ final class SchemaChecks {
                   String.join(" ", problems),
                   "Another registry wrote these records. Register the schemas that applications still use again.",
                   "tidemark schema list"));
-    } catch (IOException e) {
+    } catch (IOException | AuthorizationException e) {
       return all.withUnknown("The schemas: " + ClusterCalls.reason(e).replaceFirst("\\.?$", "."));
     }
   }
