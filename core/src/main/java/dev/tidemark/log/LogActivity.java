@@ -130,14 +130,13 @@ final class LogActivity {
    * none afterwards.
    */
   long nextDueMs(boolean mayReadFiles) throws IOException {
-    Retention retention = new Retention(state);
-    if (!status.allows(retention)) {
+    if (!status.allowsRetention()) {
       return Long.MAX_VALUE;
     }
     boolean wasOpen = state.hasOpenFiles();
     try {
       return Math.min(
-          retention.dueMs(mayReadFiles),
+          log.retention().dueMs(mayReadFiles),
           state.producers.firstExpiryMs(state.config.producerIdExpirationMs()));
     } finally {
       if (!wasOpen && state.hasOpenFiles()) {

@@ -78,7 +78,7 @@ final class LogState {
   /** Whether the log's checkpoint entry has changed since this flag was last cleared. */
   boolean changed = true;
 
-  /** See {@link Retention#isInterrupted}. */
+  /** See {@link #isRemovalInterrupted}. */
   boolean isRetentionInterrupted;
 
   /** True after a failed roll, which may have left a segment that the log does not list. */
@@ -134,6 +134,14 @@ final class LogState {
         && logStartOffset > manifest.current().logStartOffset()) {
       manifest.apply(new LogEdit.SetStart(logStartOffset));
     }
+  }
+
+  /**
+   * Whether the removal of a segment stopped halfway. Deleting later segments would then leave a
+   * gap.
+   */
+  boolean isRemovalInterrupted() {
+    return isRetentionInterrupted || dir.hasFailed();
   }
 
   PositionCache positions() {

@@ -61,7 +61,7 @@ public final class LogStatus {
 
   /** Whether the log's batches can be checked and compared, which a full disk does not prevent. */
   public boolean isScannable() {
-    return allows(new Retention(log.state()));
+    return allowsRetention();
   }
 
   /** Whether the log failed because its files are damaged or were changed externally. */
@@ -86,12 +86,12 @@ public final class LogStatus {
    * Whether retention may run. It may also run on a log that failed because the disk is full, since
    * it frees space.
    */
-  boolean allows(Retention retention) {
+  boolean allowsRetention() {
     return !closed
         && (failure == null
             || (Shortage.DISK_SPACE.matches(failure)
                 && !inconsistent
-                && !retention.isInterrupted()));
+                && !log.state().isRemovalInterrupted()));
   }
 
   void requireOpen() throws IOException {

@@ -82,7 +82,7 @@ public final class Scrubbing {
   @SuppressWarnings("ReferenceEquality") // compaction replaces a segment under the same name
   public boolean isCurrent(RangeScan scan) {
     int index = state.segments.floor(scan.segment.baseOffset());
-    return status.allows(new Retention(state))
+    return status.isScannable()
         && state.truncations == scan.origin.truncations()
         && index >= 0
         && state.segments.get(index) == scan.origin.segment();
