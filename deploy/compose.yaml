@@ -1,5 +1,5 @@
 # Three nodes for one machine: clients connect to localhost:9092-9094, and the console is at http://localhost:9404/dashboard/.
-# Other services in this file connect to node-1:19092. See docs/packages.md.
+# Other services in this file connect to node-1:19092. See docs/start/packages.md.
 name: tidemark
 
 x-node: &node

@@ -8,7 +8,7 @@
   </parent>
   <artifactId>tidemark-examples</artifactId>
   <name>Tidemark examples</name>
-  <description>Tests of applications with the testkit, for docs/testing.md; not released</description>
+  <description>Tests of applications with the testkit, for docs/develop/testing.md; not released</description>
 
   <properties>
     <!-- What Spring Boot wants. The testkit's own tests run with JUnit 5. -->

@@ -1,5 +1,5 @@
 /*
- * One partition: its controller, its replicas and their clients. docs/model.md gives the bounds and
+ * One partition: its controller, its replicas and their clients. docs/internals/model.md gives the bounds and
  * what is left out, and ./check runs it. Comments name the classes that each step stands for.
  *
  * Sets of brokers are bit masks. So are logs: records are numbered in the order of their appends,

@@ -1,4 +1,4 @@
-# See docs/kubernetes.md.
+# See docs/run/kubernetes.md.
 
 # true runs one pod, and needs no other value. Without the two secrets below, it has no TLS, logins or ACLs.
 trial: false
@@ -33,7 +33,7 @@ hooks:
     limits: { memory: 512Mi }
 
 image:
-  # The project publishes no image: load or push that of a release (docs/packages.md).
+  # The project publishes no image: load or push that of a release (docs/start/packages.md).
   repository: tidemark
   # The chart's appVersion if empty.
   tag: ""
@@ -61,7 +61,7 @@ config: {}
 # Further variables, such as TIDEMARK_JVM_OPTS, in the form of a container's env.
 env: []
 
-# Topics, users, ACLs and quotas, applied after every installation and upgrade (docs/apply.md).
+# Topics, users, ACLs and quotas, applied after every installation and upgrade (docs/run/apply.md).
 apply:
   # The file's content, or its text from --set-file apply.file=cluster.yaml.
   file: null
@@ -87,7 +87,7 @@ rack:
   # A pod's broker.rack is this label of its node, such as topology.kubernetes.io/zone. It needs a ClusterRole.
   nodeLabel: ""
 
-# A CronJob that backs up the cluster (docs/backup.md). claimName, env and resources also apply to a restore.
+# A CronJob that backs up the cluster (docs/run/backup.md). claimName, env and resources also apply to a restore.
 backup:
   # Such as s3://BUCKET/PREFIX, or /backups/main with claimName; no backups if empty.
   to: ""
@@ -109,7 +109,7 @@ restore:
   # Further options of 'tidemark restore'.
   args: []
 
-# The schema registry, at port 8081 of every pod. See docs/schemas.md.
+# The schema registry, at port 8081 of every pod. See docs/develop/schemas.md.
 schemas:
   enabled: false
 

@@ -59,7 +59,7 @@
       <!-- Compose's local settings, which Git ignores. -->
       <excludes><exclude>.env</exclude></excludes>
     </fileSet>
-    <!-- docs/testing.md links to these. -->
+    <!-- docs/develop/testing.md links to these. -->
     <fileSet>
       <directory>${project.basedir}/../examples/src</directory>
       <outputDirectory>examples/src</outputDirectory>

@@ -28,7 +28,7 @@ numbers = itertools.count()
 
 
 def section(heading: str) -> list[str]:
-    return documented("kubernetes.md", heading)
+    return documented("run/kubernetes.md", heading)
 
 
 class ReleaseTest(unittest.TestCase):

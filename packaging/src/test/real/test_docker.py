@@ -1,4 +1,4 @@
-"""Follows docs/packages.md with the image under Docker and Compose."""
+"""Follows docs/start/packages.md with the image under Docker and Compose."""
 
 import os
 import unittest
@@ -20,7 +20,7 @@ def setUpModule() -> None:
     WORK.mkdir()
     (WORK / "tidemark-image-0.tar").symlink_to(TARGET / "jib-image.tar")
     (WORK / "compose.yaml").symlink_to(CHECKOUT / "deploy/compose.yaml")
-    sh(documented("packages.md", "Containers")[0])
+    sh(documented("start/packages.md", "Containers")[0])
 
 
 class DockerTest(unittest.TestCase):
@@ -33,7 +33,7 @@ class DockerTest(unittest.TestCase):
         return load
 
     def test_a_single_node_keeps_its_data_to_itself(self) -> None:
-        self.assertIn("Hello, tide\n", sh(documented("packages.md", "Containers")[1]))
+        self.assertIn("Hello, tide\n", sh(documented("start/packages.md", "Containers")[1]))
         data = Path("/var/lib/docker/volumes/tidemark/_data/data")
         shared = [one for one in (data, *data.rglob("*")) if one.stat().st_mode & 0o027]
         self.assertEqual(shared, [], "only the node's user and group may read its data")
@@ -59,7 +59,7 @@ class DockerTest(unittest.TestCase):
     def test_compose_forms_three_nodes_that_survive_down_and_up(self) -> None:
         self.addCleanup(sh, "docker compose down --volumes --timeout 1")
         sh("docker compose config --quiet")
-        (up,) = documented("packages.md", "Compose")
+        (up,) = documented("start/packages.md", "Compose")
         sh(up)
         self.assertIn("Tidemark", sh("curl -fsSL http://localhost:9404/dashboard/"))
         load = self.start_load()
@@ -82,7 +82,7 @@ class DockerTest(unittest.TestCase):
 
     def test_compose_takes_over_the_volumes_of_the_last_release(self) -> None:
         self.addCleanup(sh, "docker compose down --volumes --timeout 1")
-        self.addCleanup(sh, documented("packages.md", "Containers")[0])
+        self.addCleanup(sh, documented("start/packages.md", "Containers")[0])
         old = f"CLUSTER_ID=q1Sh-9_ISia_zwGINzRvyQ docker compose -f {PREVIOUS}/deploy/compose.yaml"
         sh(f"""docker load -i {PREVIOUS}/jib-image.tar
             for n in 1 2 3; do {old} run --rm -T node-$n format; done
@@ -90,7 +90,7 @@ class DockerTest(unittest.TestCase):
             timeout 120 sh -c 'until docker compose exec -T node-1 tidemark broker list -b node-1:19092 | grep -c serves | grep -q 3; do sleep 1; done'""")
         load = self.start_load()
 
-        sh(documented("packages.md", "Compose")[0])
+        sh(documented("start/packages.md", "Compose")[0])
 
         load.finish()
         load.verify()

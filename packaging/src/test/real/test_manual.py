@@ -1,4 +1,4 @@
-"""Follows docs/kubernetes.md through a cluster's life, with TLS and under load."""
+"""Follows docs/run/kubernetes.md through a cluster's life, with TLS and under load."""
 
 import json
 import re

@@ -20,7 +20,7 @@ from real.release import ReleaseTest, section
 
 KAFKA_ADMIN = "/etc/tidemark/links/kafka-admin.properties"
 
-# An application's topic and ACLs, and those that docs/migrate.md gives the link.
+# An application's topic and ACLs, and those that docs/run/migrate.md gives the link.
 AT_KAFKA = """
 topics:
   orders: { partitions: 6 }

@@ -1,4 +1,4 @@
-"""Follows docs/packages.md with the .deb under systemd."""
+"""Follows docs/start/packages.md with the .deb under systemd."""
 
 import os
 import shutil
@@ -56,7 +56,7 @@ class SystemdTest(unittest.TestCase):
         return load
 
     def follow_the_manual(self) -> None:
-        sh(documented("packages.md", "Debian")[0])
+        sh(documented("start/packages.md", "Debian")[0])
         await_ready()
 
     def test_a_node_survives_a_kill_and_a_reinstallation_and_a_purge_keeps_its_records(
@@ -110,7 +110,7 @@ class SystemdTest(unittest.TestCase):
             f"cp {CONFIG} /tmp/good; sed -i 's/^log.retention.hours=.*/log.retention.hours=7d/' {CONFIG}"
         )
         self.assertIn(
-            "7d", sh(documented("packages.md", "Changing a config")[0], fails=True)
+            "7d", sh(documented("start/packages.md", "Changing a config")[0], fails=True)
         )
         self.assertEqual(unit("ActiveState"), "active")
         sh("systemctl restart tidemark", fails=True)
@@ -141,7 +141,7 @@ class SystemdTest(unittest.TestCase):
         self.assertFalse(TIMER_ENABLED.is_symlink())
         sh("echo high | tidemark produce tides")
 
-        sh(documented("backup.md", "With systemd")[0])
+        sh(documented("run/backup.md", "With systemd")[0])
 
         self.assertIn(
             "tides", sh("sudo -u tidemark tidemark backup --list /var/backups/tidemark")

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * partition is connected only to that partition's leader. So this broker does not name itself for a
  * partition that it refuses. It also closes the connection, since the client would otherwise keep
  * asking here: at once if it is cut off, and else when the client has asked in vain for a while.
- * See docs/decisions/0046-the-lease-is-a-shortcut.md.
+ * See docs/internals/decisions/0046-the-lease-is-a-shortcut.md.
  */
 public final class LeaderRouting {
   /**

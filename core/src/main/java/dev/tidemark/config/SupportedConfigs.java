@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The keys that have an effect in Tidemark, except for the group coordinator's, which are passed
- * through to it ({@link BrokerKeys#isForGroups}). docs/configuration.md lists the same keys; a test
- * compares the two, and each key with Kafka's definition.
+ * through to it ({@link BrokerKeys#isForGroups}). docs/reference/configuration.md lists the same
+ * keys; a test compares the two, and each key with Kafka's definition.
  */
 public final class SupportedConfigs {
   private static final Map<String, ConfigDefinition<?>> ALL = new LinkedHashMap<>();

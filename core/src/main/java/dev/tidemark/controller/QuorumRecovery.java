@@ -24,7 +24,8 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 /**
  * Derives the metadata of a recovered quorum from one survivor's log, which may lack committed
  * records. Every counter therefore skips the values that those records may have issued, and no
- * leader, ISR or registration is trusted. See docs/decisions/0054-a-recovery-starts-a-lineage.md.
+ * leader, ISR or registration is trusted. See
+ * docs/internals/decisions/0054-a-recovery-starts-a-lineage.md.
  */
 public final class QuorumRecovery {
   /** For producer ids, and for metadata offsets, which are also the broker epochs. */

@@ -1,6 +1,6 @@
 /**
  * Finds the offsets of all partitions at one instant, for a backup. See
- * docs/decisions/0059-a-backup-is-one-instant.md.
+ * docs/internals/decisions/0059-a-backup-is-one-instant.md.
  */
 @NullMarked
 package dev.tidemark.cut;

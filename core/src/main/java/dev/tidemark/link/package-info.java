@@ -1,4 +1,4 @@
-/** Mirrors: partitions that copy their records from another cluster. See docs/links.md. */
+/** Mirrors: partitions that copy their records from another cluster. See docs/run/links.md. */
 @NullMarked
 package dev.tidemark.link;
 

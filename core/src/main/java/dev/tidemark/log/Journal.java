@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The journal never makes a log wait for more than its own sync, and never fails a log. Whatever
  * it cannot take, because it is full, has failed or does not exist yet, is flushed directly. See
- * docs/decisions/0042-one-journal-sync-for-many-partitions.md.
+ * docs/internals/decisions/0042-one-journal-sync-for-many-partitions.md.
  */
 public final class Journal {
   private static final Logger LOG = LoggerFactory.getLogger(Journal.class);

@@ -9,6 +9,6 @@ public final class MissingLogDirectoryException extends IOException {
   MissingLogDirectoryException(String cause) {
     super(
         cause
-            + ": mount that disk, add its path to log.dirs and restart. If the disk is lost, see 'Replacing a disk' in docs/operations.md");
+            + ": mount that disk, add its path to log.dirs and restart. If the disk is lost, see 'Replacing a disk' in docs/run/replace.md");
   }
 }

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
  * How far this broker's wall clock is from the median of the cluster's, which heartbeat responses
  * carry. The median is extrapolated with the monotonic clock, so a jump shows at once, even without
  * a controller. Updated on shard 0, and readable on any thread. See
- * docs/decisions/0045-only-a-leader-deletes.md.
+ * docs/internals/decisions/0045-only-a-leader-deletes.md.
  */
 public final class ClockSkew {
   private static final Logger LOG = LoggerFactory.getLogger(ClockSkew.class);

@@ -7,7 +7,7 @@ import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A topic's commit rule; see docs/quorum-commit.md.
+ * A topic's commit rule; see docs/run/quorum-commit.md.
  *
  * @param slack how many members of ISR and ELR may lack a committed record; 0 for the ISR rule,
  *     under which a commit waits for the whole ISR

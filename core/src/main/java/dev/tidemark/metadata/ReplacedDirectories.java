@@ -78,7 +78,7 @@ public final class ReplacedDirectories {
 
   /** The message with which a node on a replaced disk exits. */
   public static String explain(int nodeId) {
-    return "node %d was replaced, and this is its old disk, so it stays out. Disable its service, or empty its log directories and join it as a new node. To return to this disk instead, stop the replacement for good, run 'tidemark config unset --cluster %s', and start this node; see docs/replace.md"
+    return "node %d was replaced, and this is its old disk, so it stays out. Disable its service, or empty its log directories and join it as a new node. To return to this disk instead, stop the replacement for good, run 'tidemark config unset --cluster %s', and start this node; see docs/run/replace.md"
         .formatted(nodeId, key(nodeId));
   }
 }

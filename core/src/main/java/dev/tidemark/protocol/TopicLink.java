@@ -11,7 +11,7 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A topic's part in a link between two clusters, as its configs state it. See docs/links.md.
+ * A topic's part in a link between two clusters, as its configs state it. See docs/run/links.md.
  *
  * @param name the link that the topic follows or has followed; empty if there is none
  * @param origins the id of the source's topic, then that topic's own origins. The id is zero if the

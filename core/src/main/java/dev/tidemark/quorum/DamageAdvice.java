@@ -61,7 +61,7 @@ record DamageAdvice(int nodeId, Role role, String path) {
   }
 
   private String rejoin() {
-    return "If the other voters have an active controller, run 'tidemark quorum remove-voter %d', move all files out of %s, create an empty file %s there, start this node, and run 'tidemark quorum add-voter'. If they can form no majority, see docs/lost-quorum.md."
+    return "If the other voters have an active controller, run 'tidemark quorum remove-voter %d', move all files out of %s, create an empty file %s there, start this node, and run 'tidemark quorum add-voter'. If they can form no majority, see docs/troubleshoot/lost-quorum.md."
         .formatted(nodeId, path, RefetchMarker.FILE);
   }
 

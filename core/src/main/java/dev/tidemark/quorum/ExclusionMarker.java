@@ -46,7 +46,7 @@ public final class ExclusionMarker {
   }
 
   static String explainCopy(int nodeId, Directory metadataDir) {
-    return "node %d was running on another disk with the same directory id, so this disk is a copy, and stays out. To add this machine as a new node, empty its log directories, give it addresses of its own, remove node.id, and start it with --join. If this is the right disk, stop the other node for good, run 'rm \"%s/%s\"', and start this one; see docs/replace.md"
+    return "node %d was running on another disk with the same directory id, so this disk is a copy, and stays out. To add this machine as a new node, empty its log directories, give it addresses of its own, remove node.id, and start it with --join. If this is the right disk, stop the other node for good, run 'rm \"%s/%s\"', and start this one; see docs/run/replace.md"
         .formatted(nodeId, metadataDir.path(), FILE);
   }
 }

@@ -47,7 +47,7 @@ final class LineageGuard {
 
     SupersededException(Lineage successor) {
       super(
-          "the quorum was recovered on another node, and this node's metadata log is from before that, so it stays out. Run 'tidemark quorum rejoin --config FILE --yes' on this node, which keeps its partitions, and start it again; see docs/lost-quorum.md");
+          "the quorum was recovered on another node, and this node's metadata log is from before that, so it stays out. Run 'tidemark quorum rejoin --config FILE --yes' on this node, which keeps its partitions, and start it again; see docs/troubleshoot/lost-quorum.md");
       this.successor = successor;
     }
   }
@@ -85,7 +85,7 @@ final class LineageGuard {
     if (!warned && !Lineage.of(request).supersedes(own)) {
       warned = true;
       LOG.warn(
-          "Rejecting a node that has not taken part in the same quorum recoveries as this one. A new node retries by itself; any other needs 'tidemark quorum rejoin'. See docs/lost-quorum.md");
+          "Rejecting a node that has not taken part in the same quorum recoveries as this one. A new node retries by itself; any other needs 'tidemark quorum rejoin'. See docs/troubleshoot/lost-quorum.md");
     }
     return true;
   }

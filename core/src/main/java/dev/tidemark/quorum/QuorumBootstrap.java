@@ -11,7 +11,7 @@ import java.util.List;
 public final class QuorumBootstrap {
   /** The suffix of messages about a controller that may have been formatted wrongly. */
   public static final String SEE_RUNBOOK =
-      "see 'When a voter has lost its disk' in docs/operations.md";
+      "see 'When a voter has lost its disk' in docs/run/replace.md";
 
   private static final SnapshotId ID = new SnapshotId(0, 0);
 

@@ -84,7 +84,7 @@ final class RaftClientConfigs {
     if (stored.stream().allMatch(voter -> configured.contains(voter.host() + ":" + voter.port()))) {
       return null;
     }
-    return "The metadata log has the voters %s, but the configuration has %s. If voters have moved, list the current addresses of all in controller.quorum.bootstrap.servers on every node, and start a majority with their disks: see 'Changing the voters' in docs/operations.md"
+    return "The metadata log has the voters %s, but the configuration has %s. If voters have moved, list the current addresses of all in controller.quorum.bootstrap.servers on every node, and start a majority with their disks: see 'Changing the voters' in docs/run/voters.md"
         .formatted(
             stored.stream()
                 .map(voter -> voter.id() + "@" + voter.host() + ":" + voter.port())

@@ -11,7 +11,7 @@ import java.io.IOException;
 public final class RefetchMarker {
   /** The suffix of messages about a damaged or missing metadata log. */
   public static final String SEE_RUNBOOK =
-      "see 'When the metadata log is damaged' in docs/operations.md";
+      "see 'When the metadata log is damaged' in docs/troubleshoot/metadata.md";
 
   static final String FILE = "tidemark-refetch";
 

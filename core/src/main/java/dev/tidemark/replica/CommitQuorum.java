@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The leader's view of the electorate may have more members than the controller's, but never
  * fewer: the leader counts a replica from the time it proposes it for the ISR until the metadata
- * removes it from the electorate. See docs/decisions/0029-quorum-commit.md.
+ * removes it from the electorate. See docs/internals/decisions/0029-quorum-commit.md.
  */
 final class CommitQuorum {
   /**

@@ -6,7 +6,7 @@ import java.io.IOException;
 
 /**
  * Frees the disk of a follower that is too full to fetch, by what its leader has deleted. Stateless
- * and created on demand. See docs/decisions/0045-only-a-leader-deletes.md.
+ * and created on demand. See docs/internals/decisions/0045-only-a-leader-deletes.md.
  */
 record FullDiskFollower(PartitionFollower follower, FollowerTruncation truncation) {
 

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether a leader may serve clients. With the broker's lease it may. Without it, the
  * replicas that a commit needs must confirm a {@linkplain ReplicaRounds round}. See
- * docs/decisions/0046-the-lease-is-a-shortcut.md. Owned by the data shard.
+ * docs/internals/decisions/0046-the-lease-is-a-shortcut.md. Owned by the data shard.
  */
 public interface LeaderProofs {
   /** For leaders that nobody can replace. */

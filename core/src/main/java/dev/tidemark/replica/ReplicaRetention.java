@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Deletes a replica's old segments. Only a leader applies the topic's retention; other replicas
  * delete what is below the log start offset that a leader has sent. See
- * docs/decisions/0045-only-a-leader-deletes.md. Runs on the replica's shard.
+ * docs/internals/decisions/0045-only-a-leader-deletes.md. Runs on the replica's shard.
  */
 public final class ReplicaRetention {
   // Differs from the class name, because logger names must stay the same across releases.

@@ -17,7 +17,7 @@ import java.util.Arrays;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Enforces the package dependencies in the table of docs/architecture.md. */
+/** Enforces the package dependencies in the table of docs/internals/architecture.md. */
 @AnalyzeClasses(packages = "dev.tidemark", importOptions = CoreClasses.class)
 class ModuleTableTest {
   private static final String ROOT = "dev.tidemark.";

@@ -15,7 +15,7 @@ import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 import org.junit.jupiter.api.Test;
 
 class BrokerConfigTest {
-  /** Keys whose default is not Kafka's; docs/configuration.md gives the reasons. */
+  /** Keys whose default is not Kafka's; docs/reference/configuration.md gives the reasons. */
   private static final Set<String> OTHER_DEFAULT =
       Set.of(
           "process.roles",

@@ -11,11 +11,11 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that the tables in docs/configuration.md match the code. Pass {@code
+ * Checks that the tables in docs/reference/configuration.md match the code. Pass {@code
  * -Dsurefire.extra=-Dtidemark.rewrite.docs=true} to Maven to regenerate them.
  */
 class ConfigurationDocTest {
-  private static final Path DOC = Path.of("../docs/configuration.md");
+  private static final Path DOC = Path.of("../docs/reference/configuration.md");
 
   @Test
   void the_documented_keys_are_those_that_take_effect() throws IOException {

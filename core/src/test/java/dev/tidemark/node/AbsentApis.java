@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** The reasons, listed in docs/compatibility.md, why some of Kafka's APIs are not supported. */
+/**
+ * The reasons, listed in docs/reference/compatibility.md, why some of Kafka's APIs are not
+ * supported.
+ */
 final class AbsentApis {
   private static final Map<String, List<ApiKeys>> REASONS = reasons();
 

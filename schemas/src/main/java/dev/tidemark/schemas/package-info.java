@@ -1,4 +1,4 @@
-/** The values that all parts of the schema registry share. See docs/schemas.md. */
+/** The values that all parts of the schema registry share. See docs/develop/schemas.md. */
 @NullMarked
 package dev.tidemark.schemas;
 

@@ -161,7 +161,7 @@ public final class NodeAddresses {
     InetAddress ip = where.getAddress();
     if (ip != null && !ip.isLoopbackAddress() && listener.securityProtocol().equals("PLAINTEXT")) {
       LOG.warn(
-          "Listener {} is reachable from other machines without encryption or authentication; bind it to 127.0.0.1, or secure it as docs/tls.md describes.",
+          "Listener {} is reachable from other machines without encryption or authentication; bind it to 127.0.0.1, or secure it as docs/secure/tls.md describes.",
           listener);
     }
     return where;

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * "Replacing a disk" of docs/operations.md on a broker with log directories a and b. Each holds one
- * replicated and one single-replica topic, and a holds the metadata log.
+ * "Replacing a disk" of docs/run/replace.md on a broker with log directories a and b. Each holds
+ * one replicated and one single-replica topic, and a holds the metadata log.
  */
 class DiskReplacementTest {
   private static final List<String> REPLICATED = List.of("r1", "r2");

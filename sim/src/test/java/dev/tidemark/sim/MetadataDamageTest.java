@@ -351,7 +351,8 @@ class MetadataDamageTest {
 
     for (int start = 0; start < 2; start++) {
       assertThat(failedStart(node))
-          .contains("node 1", isStandalone || isShortened ? "from a backup" : "operations.md")
+          .contains(
+              "node 1", isStandalone || isShortened ? "from a backup" : "troubleshoot/metadata.md")
           .doesNotContain("truncate", "tidemark-committed-offset");
     }
     assertThat(node.metadataLogDir().list()).noneMatch(name -> name.endsWith("-stray"));

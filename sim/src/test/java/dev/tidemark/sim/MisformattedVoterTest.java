@@ -83,7 +83,7 @@ class MisformattedVoterTest {
     assertThat(cluster.node(3).failures())
         .singleElement()
         .asString()
-        .contains("--standalone", "docs/operations.md");
+        .contains("--standalone", "docs/run/replace.md");
   }
 
   @ParameterizedTest
@@ -114,6 +114,6 @@ class MisformattedVoterTest {
     assertThat(cluster.node(1).failures())
         .singleElement()
         .asString()
-        .contains("committed metadata", "docs/operations.md", "the leader is node");
+        .contains("committed metadata", "docs/run/replace.md", "the leader is node");
   }
 }

@@ -541,7 +541,7 @@ class ScrubberTest {
     assertThat(cluster.isr(TOPIC)).hasSize(isIntact ? 2 : 1);
   }
 
-  /** Follows the steps in docs/operations.md. */
+  /** Follows the steps in docs/troubleshoot/partitions.md. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aLeaderThatNoPatchFitsIsKeptUnderMinIsrUntilAnotherReplicaIsElected(boolean isCommitted)

@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that docs/compatibility.md lists the differential test's intended differences. Pass {@code
- * -Dsurefire.extra=-Dtidemark.rewrite.docs=true} to Maven to regenerate the list.
+ * Checks that docs/reference/compatibility.md lists the differential test's intended differences.
+ * Pass {@code -Dsurefire.extra=-Dtidemark.rewrite.docs=true} to Maven to regenerate the list.
  */
 class DifferencesDocTest {
-  private static final Path DOC = Path.of("../docs/compatibility.md");
+  private static final Path DOC = Path.of("../docs/reference/compatibility.md");
   private static final String BEGIN = "<!-- from the differential test: begin -->\n";
   private static final String END = "<!-- from the differential test: end -->";
 

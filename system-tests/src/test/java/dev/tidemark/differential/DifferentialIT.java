@@ -19,8 +19,9 @@ import org.junit.jupiter.api.Test;
 /**
  * Sends the same requests ({@link Script}) to Apache Kafka's broker and to ours. Every response
  * field must match, except for ids, times, addresses and intended differences. Those are listed
- * with their reasons in {@code src/test/differential/differences}, from which docs/compatibility.md
- * is generated. The full report is written to {@code target/differential.txt}.
+ * with their reasons in {@code src/test/differential/differences}, from which
+ * docs/reference/compatibility.md is generated. The full report is written to {@code
+ * target/differential.txt}.
  */
 @Tag("slow")
 @Tag("clients")

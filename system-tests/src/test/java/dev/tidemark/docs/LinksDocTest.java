@@ -1,5 +1,6 @@
 package dev.tidemark.docs;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -21,7 +22,7 @@ class LinksDocTest {
   private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)#]*)#?([^)]*)\\)");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
   private static final Pattern CITATION =
-      Pattern.compile("(?:'([^'\\n]+)' in )?(docs/[\\w/-]+\\.md)");
+      Pattern.compile("(?:'([^'\\n]+)' in )?(docs/[\\w/-]+\\.md)(?:#([\\w-]+))?");
 
   @Test
   void everyLinkLeadsToAFileAndHeadingInTheTarball() throws IOException {
@@ -30,7 +31,7 @@ class LinksDocTest {
     for (MatchResult source : matches(PACKED, ASSEMBLY)) {
       packed.addAll(walk(ROOT.resolve(source.group(1))));
     }
-    assertThat(packed).contains(ROOT.resolve("README.md"), ROOT.resolve("docs/testing.md"));
+    assertThat(packed).contains(ROOT.resolve("README.md"), ROOT.resolve("docs/develop/testing.md"));
 
     List<String> dead = new ArrayList<>();
     for (Path page : withSuffix(packed, ".md")) {
@@ -49,7 +50,7 @@ class LinksDocTest {
   @Test
   void thePagesAndHeadingsThatTheCodeCitesExist() throws IOException {
     List<MatchResult> citations = new ArrayList<>();
-    for (String module : List.of("core", "server", "cli", "sim", "testkit")) {
+    for (String module : List.of("core", "schemas", "server", "cli", "sim", "testkit")) {
       for (Path source : withSuffix(walk(ROOT.resolve(module + "/src/main")), ".java")) {
         citations.addAll(matches(CITATION, source));
       }
@@ -59,17 +60,34 @@ class LinksDocTest {
     for (MatchResult citation : citations) {
       Path page = ROOT.resolve(citation.group(2));
       assertThat(page).exists();
+      assertThat(page).as("only forwards a released path").content(UTF_8).startsWith("# ");
+      if (citation.group(3) != null) {
+        assertThat(anchors(page)).as(citation.group()).contains(citation.group(3));
+      }
       if (citation.group(1) != null) {
         assertThat(anchors(page)).as(citation.group()).contains(anchor(citation.group(1)));
       }
     }
   }
 
+  @Test
+  void theIndexListsEveryPageForUsers() throws IOException {
+    Path docs = ROOT.resolve("docs");
+    List<Path> listed =
+        matches(LINK, docs.resolve("README.md")).stream()
+            .map(link -> docs.resolve(link.group(1)))
+            .toList();
+    assertThat(withSuffix(walk(docs), ".md"))
+        .filteredOn(page -> !docs.equals(page.getParent()))
+        .filteredOn(page -> !page.startsWith(docs.resolve("internals")))
+        .isSubsetOf(listed);
+  }
+
   private static List<String> anchors(Path page) throws IOException {
     return matches(HEADING, page).stream().map(heading -> anchor(heading.group(1))).toList();
   }
 
-  private static String anchor(String heading) {
+  static String anchor(String heading) {
     return heading.toLowerCase(Locale.ROOT).replaceAll("[^\\w -]", "").replace(' ', '-');
   }
 

@@ -15,7 +15,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** "When a replica is damaged" of docs/operations.md, on three processes. */
+/** "When a replica is damaged" of docs/troubleshoot/partitions.md, on three processes. */
 @Tag("slow")
 @Tag("storage")
 class DamagedReplicaIT {

@@ -27,7 +27,9 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Applies the four rolling restarts of docs/security.md to a plaintext cluster under load. */
+/**
+ * Applies the four rolling restarts of docs/secure/security.md to a plaintext cluster under load.
+ */
 @Tag("nightly")
 @Tag("security")
 class RollingSecurityIT {
@@ -44,7 +46,7 @@ class RollingSecurityIT {
   void theClusterServesThroughoutAndLosesNothing() throws Exception {
     List<String> steps =
         Pattern.compile("(?s)```properties\n(.*?)```")
-            .matcher(Files.readString(Path.of("../docs/security.md")))
+            .matcher(Files.readString(Path.of("../docs/secure/security.md")))
             .results()
             .map(one -> one.group(1).replace("://:", "://host1:")) // only loopback
             .toList();

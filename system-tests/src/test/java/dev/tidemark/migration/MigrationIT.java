@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows docs/migrate.md, with its commands and the rights that it lists: {@link
+ * Follows docs/run/migrate.md, with its commands and the rights that it lists: {@link
  * MigratingClients}, {@link OldTopics} and {@link IdleGroups} move from each {@link KafkaRelease}
  * to Tidemark and back.
  */

@@ -13,8 +13,9 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows docs/migrate.md from Kafka 2.8 in two waves. The first moves Kafka Connect, Debezium's
- * schema history and one of a group's two topics. Clients change only their bootstrap address.
+ * Follows docs/run/migrate.md from Kafka 2.8 in two waves. The first moves Kafka Connect,
+ * Debezium's schema history and one of a group's two topics. Clients change only their bootstrap
+ * address.
  */
 @Tag("nightly")
 @Tag("migration")

@@ -38,7 +38,10 @@ record MigrationSites(
     Path files = Installation.get().newDirectory("links");
     var page =
         new DocumentedCommands(
-            "migrate.md", files, "--command-config", files.resolve("own.properties").toString());
+            "run/migrate.md",
+            files,
+            "--command-config",
+            files.resolve("own.properties").toString());
     Map<String, String> kafkaConfigs = new KafkaSecurity(kafka).brokerConfigs(security);
     kafkaConfigs.putAll(SMALL_COORDINATORS);
     String nodeConfigs =

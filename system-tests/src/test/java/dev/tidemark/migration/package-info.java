@@ -1,4 +1,6 @@
-/** Moves applications from releases of Apache Kafka to Tidemark, as docs/migrate.md describes. */
+/**
+ * Moves applications from releases of Apache Kafka to Tidemark, as docs/run/migrate.md describes.
+ */
 @NullMarked
 package dev.tidemark.migration;
 

@@ -16,7 +16,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows "Offline backups" in docs/backup.md on three nodes, with the commands of that page. */
+/**
+ * Follows "Offline backups" in docs/run/backup.md on three nodes, with the commands of that page.
+ */
 @Tag("slow")
 @Tag("storage")
 class BackupRunbookIT {
@@ -73,7 +75,7 @@ class BackupRunbookIT {
   private void runOnEachNode(NodeCluster cluster, String start) throws IOException {
     Matcher command =
         Pattern.compile("`bin/tidemark (" + start + " [^`]*)`")
-            .matcher(Files.readString(Path.of("../docs/backup.md")));
+            .matcher(Files.readString(Path.of("../docs/run/backup.md")));
     assertThat(command.find()).as(start).isTrue();
     for (NodeUnderTest node : cluster.nodes()) {
       Map<String, String> values =

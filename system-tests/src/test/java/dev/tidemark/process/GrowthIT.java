@@ -47,8 +47,8 @@ class GrowthIT {
   @BeforeEach
   void startOneNode() throws Exception {
     hosts = new ManualHosts();
-    hosts.run("install.md", "format --config config/server.properties");
-    hosts.start("install.md", SERVER, 1);
+    hosts.run("start/install.md", "format --config config/server.properties");
+    hosts.start("start/install.md", SERVER, 1);
     admin = Admin.create(configs());
     admin
         .createTopics(
@@ -78,13 +78,13 @@ class GrowthIT {
       healAfterLosingTheFounder();
       orders.awaitMore();
 
-      hosts.run("retire.md", "broker retire host5:9092", ANY_DISK);
+      hosts.run("run/retire.md", "broker retire host5:9092", ANY_DISK);
       hosts.stop(5);
       awaitVoters(3);
       orders.awaitMore();
 
       Map<String, String> beforeBackup = Map.copyOf(orders.acknowledged);
-      hosts.run("backup.md", "backup --to /backups/main");
+      hosts.run("run/backup.md", "backup --to /backups/main");
       orders.finish();
       admin.deleteTopics(List.of("orders")).all().get();
       Await.until(
@@ -95,7 +95,7 @@ class GrowthIT {
                   .partitionsToOffsetAndMetadata()
                   .get()
                   .isEmpty());
-      hosts.run("backup.md", "restore --from /backups/main --topic orders");
+      hosts.run("run/backup.md", "restore --from /backups/main --topic orders");
       payments.awaitMore();
       payments.finish();
 
@@ -118,29 +118,29 @@ class GrowthIT {
   }
 
   private void grow() throws Exception {
-    hosts.start("grow.md", JOIN, 2, 3);
+    hosts.start("run/grow.md", JOIN, 2, 3);
     awaitVoters(3);
     Await.until(
         "the internal topic to follow",
         () -> partitions("__consumer_offsets").stream().allMatch(one -> one.isr().size() == 3));
-    hosts.run("grow.md", "topic set-replication-factor 3 --all --wait -b host1:9092", ANY_DISK);
+    hosts.run("run/grow.md", "topic set-replication-factor 3 --all --wait -b host1:9092", ANY_DISK);
     awaitReplicasOn(3);
 
-    hosts.start("grow.md", JOIN, 4, 5);
+    hosts.start("run/grow.md", JOIN, 4, 5);
     awaitVoters(5);
-    hosts.run("grow.md", "balance --wait -b host1:9092", ANY_DISK);
+    hosts.run("run/grow.md", "balance --wait -b host1:9092", ANY_DISK);
     awaitReplicasOn(5);
   }
 
   private void healAfterLosingTheFounder() throws Exception {
     hosts.run(
-        "healing.md",
+        "run/healing.md",
         "config set --cluster tidemark.healing.enable=true",
         "tidemark.healing.delay.ms=5000",
         "tidemark.healing.disk.max.percent=100");
     hosts.kill(1);
     awaitReplicasOn(4);
-    assertThat(hosts.run("healing.md", "healing").out()).contains("broker 1 is dead");
+    assertThat(hosts.run("run/healing.md", "healing").out()).contains("broker 1 is dead");
   }
 
   private void awaitVoters(int count) throws Exception {

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Follows "A lost site" in docs/links.md with one node per site, with the commands of that page.
+ * Follows "A lost site" in docs/run/links.md with one node per site, with the commands of that
+ * page.
  */
 @Tag("slow")
 @Tag("links")
@@ -27,7 +28,7 @@ class LostSiteRunbookIT {
   @Test
   void theSitesSwapRolesTwiceAndTheLostRecordsAreKept() throws Exception {
     files = Installation.get().newDirectory("links");
-    page = new DocumentedCommands("links.md", files);
+    page = new DocumentedCommands("run/links.md", files);
     String configs =
         """
         tidemark.link.config.dir=%s

@@ -38,7 +38,7 @@ final class ManualHosts implements AutoCloseable {
           controller.listener.names=CONTROLLER
           log.dirs=/var/lib/tidemark
           """;
-      requireIn("grow.md", config);
+      requireIn("run/grow.md", config);
       Files.writeString(
           file(host, ".properties"),
           local(config.replace("://:", "://host2:").replace("host2", "host" + host))

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A secured cluster behind the nginx site of docs/proxy.md. */
+/** A secured cluster behind the nginx site of docs/secure/proxy.md. */
 @Tag("slow")
 @Tag("console")
 class ProxyIT {
@@ -63,7 +63,7 @@ class ProxyIT {
 
   private Process startNginx(LocalNodes nodes, int port) throws IOException {
     String site =
-        new DocumentedCommands("proxy.md", directory)
+        new DocumentedCommands("secure/proxy.md", directory)
             .blocks("nginx")
             .get(0)
             .replace("443", "127.0.0.1:" + port)

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs the commands of docs/reads.md against {@code tidemark dev}, on free ports. */
+/** Runs the commands of docs/develop/reads.md against {@code tidemark dev}, on free ports. */
 @Tag("slow")
 @Tag("clients")
 class ReadsWalkthroughIT {
@@ -26,7 +26,7 @@ class ReadsWalkthroughIT {
       String printed = String.join("\n", dev.announcement());
       String[] urls = matches("HTTP API: +(.*)", printed).get(0).split(" ", -1);
       String page =
-          Files.readString(Path.of("../docs/reads.md"))
+          Files.readString(Path.of("../docs/develop/reads.md"))
               .replace("http://localhost:9404", urls[0])
               .replace("http://localhost:9406", urls[2])
               // The first leader is random, but broker 1 always leads in the repetition.

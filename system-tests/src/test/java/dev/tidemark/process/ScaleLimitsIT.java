@@ -37,7 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** One broker process at the scale that docs/limits.md states, and beyond it. */
+/** One broker process at the scale that docs/reference/limits.md states, and beyond it. */
 @Tag("nightly")
 @Tag("limits")
 class ScaleLimitsIT {

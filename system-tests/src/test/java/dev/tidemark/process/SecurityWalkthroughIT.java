@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs the commands of docs/security.md, and those that {@code dev --secure} prints. */
+/** Runs the commands of docs/secure/security.md, and those that {@code dev --secure} prints. */
 class SecurityWalkthroughIT {
   private static final int STEPS_TO_START = 4;
   private static final int STEPS = 6;
@@ -29,7 +29,7 @@ class SecurityWalkthroughIT {
     Needed.program("openssl");
     Needed.program("curl");
     Path folder = Installation.get().newDirectory("walkthrough");
-    String page = Files.readString(Path.of("../docs/security.md"));
+    String page = Files.readString(Path.of("../docs/secure/security.md"));
     List<Integer> ports = FreePorts.take(12);
     // Forwarding must work with a certificate that has only the listener's name.
     page =

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Writes each {@link UpgradeFixture} with the real release. Runs only when named; see
- * docs/verification.md.
+ * docs/internals/verification.md.
  */
 class UpgradeFixtureGenerator {
   private static final String CONFIG =

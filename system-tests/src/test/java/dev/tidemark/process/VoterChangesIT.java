@@ -15,7 +15,7 @@ import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The voter runbooks of docs/operations.md, on a cluster set up with controller.quorum.voters. */
+/** The voter runbooks of docs/run/voters.md, on a cluster set up with controller.quorum.voters. */
 @Tag("slow")
 @Tag("cluster")
 class VoterChangesIT {

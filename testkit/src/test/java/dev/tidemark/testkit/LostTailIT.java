@@ -8,7 +8,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 
-/** The first example of docs/testing.md. */
+/** The first example of docs/develop/testing.md. */
 @Tidemark(brokers = 3, topics = "orders")
 class LostTailIT {
   @Test

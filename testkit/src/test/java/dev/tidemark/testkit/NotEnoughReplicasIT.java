@@ -14,7 +14,7 @@ import org.apache.kafka.common.errors.NotEnoughReplicasException;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 
-/** The two errors of acks=all when too few replicas are in sync; see docs/testing.md. */
+/** The two errors of acks=all when too few replicas are in sync; see docs/develop/testing.md. */
 @Tidemark(brokers = 3, topics = "orders")
 class NotEnoughReplicasIT {
   @Test

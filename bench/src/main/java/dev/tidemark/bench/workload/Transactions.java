@@ -90,7 +90,8 @@ final class Transactions extends Workload {
           var unused = producer.send(new ProducerRecord<>(topic, partition, null, value));
         }
         long commitNs = System.nanoTime();
-        producer.flush(); // otherwise the client can send EndTxn first; see docs/transactions.md
+        producer.flush(); // otherwise the client can send EndTxn first; see
+        // docs/develop/transactions.md
         producer.commitTransaction();
         commitsMs.add(Trial.secondsSince(commitNs) * 1000);
         committed.addAndGet(records);

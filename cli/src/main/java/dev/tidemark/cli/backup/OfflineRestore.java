@@ -45,7 +45,7 @@ record OfflineRestore(ConfigOptions options, Path from) {
       manifest.warnIfUnclean();
       if (node.config().cluster().isController() && !node.config().cluster().isStandalone()) {
         System.err.println(
-            "Warning: this controller has forgotten its votes and metadata since the backup. Start it only if all nodes are restored from the same shutdown; see \"Offline backups\" in docs/backup.md.");
+            "Warning: this controller has forgotten its votes and metadata since the backup. Start it only if all nodes are restored from the same shutdown; see \"Offline backups\" in docs/run/backup.md.");
       }
       System.out.println("Restored the backup of " + manifest.describe() + ".");
     } catch (IOException e) {

@@ -82,7 +82,7 @@ final class CopyBackCommand extends TopicsCommand {
       fenceAndCopy(copier, local, other, promoted, groups, changes);
     } catch (KafkaException e) {
       throw CommandException.failed(
-          "the copy stopped: %s; see docs/migrate.md#going-back, and run the command again"
+          "the copy stopped: %s; see docs/run/migrate.md#going-back, and run the command again"
               .formatted(TlsErrors.rootMessage(e)));
     }
   }

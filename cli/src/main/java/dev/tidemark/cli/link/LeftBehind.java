@@ -101,7 +101,7 @@ final class LeftBehind {
         () -> source.offsets().shareGroups(".*"));
     left.add(
         "users",
-        "create them here; see docs/authentication.md",
+        "create them here; see docs/secure/authentication.md",
         () ->
             left.onlyAtSource(
                 site ->
@@ -115,7 +115,7 @@ final class LeftBehind {
         () -> left.onlyAtSource(site -> () -> acls(site)));
     left.add(
         "quotas",
-        "set them here; see docs/quotas.md",
+        "set them here; see docs/secure/quotas.md",
         () -> left.onlyAtSource(site -> () -> quotas(site)));
     return left.items;
   }

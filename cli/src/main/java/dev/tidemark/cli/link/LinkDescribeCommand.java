@@ -108,7 +108,7 @@ final class LinkDescribeCommand extends AdminCommand {
                     + (age == null
                         ? "none copied. They wait for the mirrors' records, and the link sees only groups that its user may describe."
                         : "as of " + age + " s ago."));
-            System.out.println("Share groups: not copied; see docs/links.md.");
+            System.out.println("Share groups: not copied; see docs/run/links.md.");
           }
           Stream.concat(
                   state.partitions().stream()

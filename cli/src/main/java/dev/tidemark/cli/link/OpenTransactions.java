@@ -48,7 +48,7 @@ final class OpenTransactions implements Polling.Check {
   }
 
   static String describe(TopicPartition partition, long startOffset) {
-    return "%s has an open transaction from offset %d on; let its producer end it, or see docs/migrate.md#hanging-transactions"
+    return "%s has an open transaction from offset %d on; let its producer end it, or see docs/run/migrate.md#hanging-transactions"
         .formatted(partition, startOffset);
   }
 

@@ -20,7 +20,7 @@ class SourceOptions {
   private static final ConnectionAdvice ADVICE =
       new ConnectionAdvice(
           "--source-command-config",
-          "check its address, and that it runs; if it is lost, see docs/links.md#a-lost-site");
+          "check its address, and that it runs; if it is lost, see docs/run/links.md#a-lost-site");
 
   @Option(
       names = "--source-bootstrap-server",

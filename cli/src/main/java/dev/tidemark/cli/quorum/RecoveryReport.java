@@ -117,7 +117,7 @@ final class RecoveryReport {
   }
 
   void printNextSteps() {
-    System.out.printf("%nNext steps (docs/lost-quorum.md):%n");
+    System.out.printf("%nNext steps (docs/troubleshoot/lost-quorum.md):%n");
     System.out.println("- Start this node.");
     printStep(
         "Every other node now stops when it reaches this one. Run this on each, and start it again:",

@@ -172,7 +172,7 @@ public final class VerifyCommand implements Callable<Integer> {
     }
     if (found.contains(Status.DAMAGED) || found.contains(Status.DIFFERENT)) {
       System.out.println(
-          "Brokers repair damage from another replica unless their scrubber is off; run this again. If a problem persists, see docs/operations.md#when-a-replica-is-damaged and #when-replicas-differ.");
+          "Brokers repair damage from another replica unless their scrubber is off; run this again. If a problem persists, see docs/troubleshoot/partitions.md#when-a-replica-is-damaged and #when-replicas-differ.");
     }
   }
 

@@ -201,7 +201,7 @@ class OnlineRestoreTest extends WithBackedUpCluster {
   void theManualsCommandsWork() throws Exception {
     List<String> records = fill("orders", List.of("a"));
     List<String> commands =
-        Files.readAllLines(Path.of("../docs/backup.md")).stream()
+        Files.readAllLines(Path.of("../docs/run/backup.md")).stream()
             .map(String::strip)
             .filter(line -> line.matches("bin/tidemark .* /backups/main.*"))
             .filter(line -> !line.contains("--every")) // which never ends

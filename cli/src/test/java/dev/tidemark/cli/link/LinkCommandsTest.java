@@ -265,7 +265,7 @@ class LinkCommandsTest {
     old.kill();
 
     next.run("link promote l", old)
-        .requireRejected(ExitCodes.FAILURE, old.servers, "docs/links.md#a-lost-site");
+        .requireRejected(ExitCodes.FAILURE, old.servers, "docs/run/links.md#a-lost-site");
     next.run("link promote l --source-command-config absent")
         .requireRejected(ExitCodes.FAILURE, "--source-command-config: ");
     Await.until("the cause", () -> describe().contains("Cannot reach the source"));

@@ -21,7 +21,7 @@ import org.apache.kafka.metadata.BrokerRegistration;
  * <p>A newcomer waits until its predecessor has shut down or its lease has expired. The exception
  * is a restart at the same address: the predecessor's connection has closed, or the log directories
  * are as it left them, and only one process can lock those. A directory id alone proves nothing,
- * since a copy of the disk has it too. See docs/decisions/0058-a-node-is-its-disk.md.
+ * since a copy of the disk has it too. See docs/internals/decisions/0058-a-node-is-its-disk.md.
  */
 public final class Succession {
   private static final int MAX_WAITING = 1_024;

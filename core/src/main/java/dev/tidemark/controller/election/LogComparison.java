@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Usually each log is a prefix of the longest. If two logs diverge, the higher epoch alone does
  * not decide: a leader can commit records of an older epoch without appending any of its own. One
  * branch wins only if there is evidence that it was the live branch, the one that the last leader
- * had, and no such evidence for the other. See docs/decisions/0021-elections-compare-logs.md.
+ * had, and no such evidence for the other. See
+ * docs/internals/decisions/0021-elections-compare-logs.md.
  */
 public final class LogComparison {
   private final List<Integer> replicas;

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  *
  * <p>At most {@code slack} members of ISR and ELR lack any given committed record. So a member
  * whose log covers the logs of {@code slack} other members has all committed records. See
- * docs/decisions/0029-quorum-commit.md.
+ * docs/internals/decisions/0029-quorum-commit.md.
  */
 final class QuorumElection {
   private static final Comparator<ReplicaReport> POSITION =

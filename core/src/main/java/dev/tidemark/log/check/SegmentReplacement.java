@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The two logs may be compacted to different marks. Neither may have purged a tombstone or
  * marker that the other's earlier records need, so both seams follow the rule for a copy that
- * continues at another leader (docs/decisions/0039-missed-tombstones.md).
+ * continues at another leader (docs/internals/decisions/0039-missed-tombstones.md).
  */
 public final class SegmentReplacement {
   private final Directory dir;

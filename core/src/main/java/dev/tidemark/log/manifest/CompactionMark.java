@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 
 /**
  * A leader's decision on what compaction removes. Replicas that have applied equal marks hold equal
- * records. See docs/decisions/0049-the-leader-decides-compaction.md.
+ * records. See docs/internals/decisions/0049-the-leader-decides-compaction.md.
  *
  * @param compactedBelow among the records below it, only each key's last committed one stays
  * @param purgedBelow tombstones below it go too

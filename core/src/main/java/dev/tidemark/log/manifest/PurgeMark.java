@@ -3,7 +3,7 @@ package dev.tidemark.log.manifest;
 /**
  * How far tombstones and transaction markers were removed from a log, or from the log that it was
  * copied from. A replica that ends below {@code endOffset} may have missed some of them. See
- * docs/decisions/0039-missed-tombstones.md.
+ * docs/internals/decisions/0039-missed-tombstones.md.
  *
  * @param endOffset the offset after the highest removed tombstone or marker
  * @param stamp changes with every removal. The end offset alone may not change, since markers are

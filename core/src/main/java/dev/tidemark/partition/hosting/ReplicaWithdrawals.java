@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Withdraws replicas from ISR and ELR if they cannot serve or may have lost records, and keeps them
  * offline until the metadata shows the withdrawal. An offline replica does no harm even if it is
  * elected meanwhile. Owned by the data shard. See
- * docs/decisions/0022-which-replicas-stay-eligible.md.
+ * docs/internals/decisions/0022-which-replicas-stay-eligible.md.
  */
 final class ReplicaWithdrawals {
   private static final long RETRY_MS = 500;

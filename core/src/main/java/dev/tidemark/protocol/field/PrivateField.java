@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The tagged fields (KIP-482) that Tidemark adds to Kafka's messages, and their codec. Kafka and
  * earlier releases skip a tag that they do not know. A released field keeps its tag and encoding.
- * docs/protocol.md is generated from this table.
+ * docs/internals/protocol.md is generated from this table.
  */
 public enum PrivateField {
   // --- replication ---

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Marks a Produce request whose batches come from a backup, and keep their offsets. The base offset
- * in its response is the partition's log end offset. See docs/decisions/0053-online-backups.md.
+ * in its response is the partition's log end offset. See
+ * docs/internals/decisions/0053-online-backups.md.
  */
 public final class RestoreField {
   /** The topic config with the id of the one restore that may write to the topic. */

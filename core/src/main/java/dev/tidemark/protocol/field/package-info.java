@@ -1,4 +1,4 @@
-/** Tidemark's private fields and names in Kafka's messages. See docs/protocol.md. */
+/** Tidemark's private fields and names in Kafka's messages. See docs/internals/protocol.md. */
 @NullMarked
 package dev.tidemark.protocol.field;
 

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Why a follower's log starts above its leader's. Before 0.3.0 each follower applied retention by
  * its own clock, and as a leader it would pass its log start offset to all replicas. See
- * docs/decisions/0045-only-a-leader-deletes.md.
+ * docs/internals/decisions/0045-only-a-leader-deletes.md.
  */
 enum HigherStart {
   /** It does not, an earlier leader has set that start, or the reason is unknown. */

@@ -1,6 +1,6 @@
 /**
  * Compares the logs of leaders and followers by digests, and repairs a replica that differs. See
- * docs/decisions/0038-replicas-prove-their-logs.md.
+ * docs/internals/decisions/0038-replicas-prove-their-logs.md.
  */
 @NullMarked
 package dev.tidemark.repair.compare;

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * One attempt to repair one damaged range. It patches the range from any replica whose batches fit.
  * Failing that, the log is closed for a {@link ClosedLogRepair}, which may end in a copy of the
  * whole replica, but only if it is outside the ISR or the other ISR members meet min ISR. See
- * docs/storage.md. Owned by the data shard.
+ * docs/run/storage.md. Owned by the data shard.
  */
 final class Repair {
   private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.scrub.Repair");
@@ -151,7 +151,7 @@ final class Repair {
     }
     if (mayCopy && sources.isEmpty() && context.replicas().leadsOthers(id)) {
       LOG.error(
-          "Cannot repair {} at {}: no replica has supplied matching batches, and this leader is kept because the other ISR members do not meet min ISR. Start the other replicas. If they are running, see docs/operations.md#when-a-leader-cannot-be-repaired",
+          "Cannot repair {} at {}: no replica has supplied matching batches, and this leader is kept because the other ISR members do not meet min ISR. Start the other replicas. If they are running, see docs/troubleshoot/partitions.md#when-a-leader-cannot-be-repaired",
           id,
           damage);
     }

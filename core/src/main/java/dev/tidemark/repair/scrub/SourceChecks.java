@@ -105,7 +105,7 @@ public final class SourceChecks {
     private void retryLater(String reason) {
       if (Integer.bitCount(failures) == 1) {
         LOG.warn(
-            "[Partition {}] Keeping this log instead of copying that of broker {}, because {}. See docs/operations.md#when-a-leader-cannot-be-repaired if this lasts",
+            "[Partition {}] Keeping this log instead of copying that of broker {}, because {}. See docs/troubleshoot/partitions.md#when-a-leader-cannot-be-repaired if this lasts",
             log.id(),
             leaderId,
             reason);

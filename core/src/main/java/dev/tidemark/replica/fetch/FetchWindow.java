@@ -3,7 +3,7 @@ package dev.tidemark.replica.fetch;
 /**
  * Decides how many Fetch requests overlap, and spreads them over a round trip. With a single one,
  * new records wait at the leader until it returns. See
- * docs/decisions/0055-fetches-overlap-across-zones.md.
+ * docs/internals/decisions/0055-fetches-overlap-across-zones.md.
  *
  * <p>The window grows with each response whose records had to wait for the request. It shrinks with
  * each empty one, so at least half of the extra requests bring records. It also shrinks when

@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that docs/protocol.md matches the tables in the code. Pass {@code
+ * Checks that docs/internals/protocol.md matches the tables in the code. Pass {@code
  * -Dsurefire.extra=-Dtidemark.rewrite.docs=true} to Maven to regenerate it.
  */
 class ProtocolDocTest {
-  private static final Path DOC = Path.of("../docs/protocol.md");
+  private static final Path DOC = Path.of("../docs/internals/protocol.md");
   private static final String BEGIN = "<!-- from the code: begin -->\n";
 
   @Test

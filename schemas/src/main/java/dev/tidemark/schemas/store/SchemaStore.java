@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One node's copy of the registry. A request is decided on a state that is current, and its records
  * are appended only if the log still ends there. So the partition's leader orders all writers, and
- * they need no election. See docs/decisions/0061-the-log-orders-schemas.md. Thread-safe; calls
- * block.
+ * they need no election. See docs/internals/decisions/0061-the-log-orders-schemas.md. Thread-safe;
+ * calls block.
  */
 public final class SchemaStore {
   private static final long RETRY_BACKOFF_MS = 50;

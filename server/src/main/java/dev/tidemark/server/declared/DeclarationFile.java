@@ -96,7 +96,7 @@ public final class DeclarationFile {
                 attempt(() -> readSection(section, value));
               }
             });
-    problems.throwIfAny("Nothing was changed. docs/apply.md describes the file.");
+    problems.throwIfAny("Nothing was changed. docs/run/apply.md describes the file.");
     return new Declaration(sections, topics, users, acls, quotas);
   }
 

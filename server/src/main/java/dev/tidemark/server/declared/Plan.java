@@ -98,7 +98,7 @@ public final class Plan {
       }
       if (!file.acls().isEmpty()) {
         difference.problems.add(
-            "the cluster has no authorizer, so ACLs would protect nothing; set one as docs/security.md describes, or remove the ACLs from the file");
+            "the cluster has no authorizer, so ACLs would protect nothing; set one as docs/secure/security.md describes, or remove the ACLs from the file");
       }
     }
   }

@@ -64,7 +64,7 @@ final class YamlValue {
     } catch (YamlEngineException e) {
       throw new DeclarationException(file + " is not YAML: " + e.getMessage());
     } catch (StackOverflowError e) {
-      throw new DeclarationException(file + " is nested too deeply; see docs/apply.md");
+      throw new DeclarationException(file + " is nested too deeply; see docs/run/apply.md");
     }
     documents.removeIf(YamlValue::isNull);
     if (documents.isEmpty()) {

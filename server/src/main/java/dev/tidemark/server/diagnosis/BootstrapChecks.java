@@ -111,7 +111,7 @@ public final class BootstrapChecks {
         "bootstrap servers",
         "%s (cluster id %s) and %s (cluster id %s) are separate clusters, so a client with both addresses writes to and reads from either. The other findings concern only one of them."
             .formatted(one.address(), one.clusterId(), other.address(), other.clusterId()),
-        "Give clients the addresses of one cluster. If the nodes were meant as one, copy the records that you need to the cluster that stays, and let the other nodes join it with empty log directories: see docs/grow.md.",
+        "Give clients the addresses of one cluster. If the nodes were meant as one, copy the records that you need to the cluster that stays, and let the other nodes join it with empty log directories: see docs/run/grow.md.",
         "tidemark broker list");
   }
 }

@@ -145,7 +145,7 @@ final class NodeChecks {
                 "Start or restart controllers until a majority runs, and check the network between them."
                     + addresses
                     + (survey.tidemark()
-                        ? " If too many are gone for good, stop a survivor and run 'tidemark quorum recover --config FILE' there; see docs/lost-quorum.md."
+                        ? " If too many are gone for good, stop a survivor and run 'tidemark quorum recover --config FILE' there; see docs/troubleshoot/lost-quorum.md."
                         : ""),
                 "tidemark broker list")
             .proving(new Fault.NoController());

@@ -47,7 +47,7 @@ final class ReplicationChecks {
                   "damaged-replica",
                   range.topic() + "-" + range.partition(),
                   "Broker %d has damage at %s.".formatted(snapshot.brokerId(), range.damage()),
-                  "Start the other replicas, so that the scrubber can repair it, and check the disk. If it stays, see docs/operations.md#when-a-replica-is-damaged.",
+                  "Start the other replicas, so that the scrubber can repair it, and check the disk. If it stays, see docs/troubleshoot/partitions.md#when-a-replica-is-damaged.",
                   SuggestedCommand.of("verify --partition " + range.partition(), range.topic(), ""))
               .in(range.topic())
               .proving(
@@ -110,7 +110,7 @@ final class ReplicationChecks {
               "replica-differs",
               subject,
               difference.describe(),
-              "Nothing is deleted. Start the other replicas, or choose one yourself: see docs/operations.md#when-replicas-differ.",
+              "Nothing is deleted. Start the other replicas, or choose one yourself: see docs/troubleshoot/partitions.md#when-replicas-differ.",
               verify);
       case REPAIRING ->
           Observation.of(
@@ -126,7 +126,7 @@ final class ReplicationChecks {
               "replica-unreadable",
               subject,
               difference.describe(),
-              "Let the scrubber repair it, or replace the replica: see docs/operations.md#when-a-replica-is-damaged.",
+              "Let the scrubber repair it, or replace the replica: see docs/troubleshoot/partitions.md#when-a-replica-is-damaged.",
               verify);
       case REPAIRED ->
           Observation.of(

@@ -38,7 +38,7 @@ final class AccessCheck {
     boolean loopback = listener.getAddress().isLoopbackAddress();
     if (access == Route.Access.LOOPBACK && !loopback && !authenticates) {
       throw HttpException.forbidden(
-          "Records are served only on a loopback listener, because this node authenticates nobody. Bind tidemark.http.listener to 127.0.0.1, enable SASL (docs/security.md), or use a Kafka client.");
+          "Records are served only on a loopback listener, because this node authenticates nobody. Bind tidemark.http.listener to 127.0.0.1, enable SASL (docs/secure/security.md), or use a Kafka client.");
     }
     String host = call.header("Host");
     boolean isHarmlessName = !loopback || isPrivate(host) || !isFromBrowser(call);

@@ -122,7 +122,8 @@ final class LeaderRelay {
             .formatted(URI.create(location).getAuthority(), cause);
     return isUnsent || call.method().equals("GET")
         ? HttpException.unavailable(
-            Errors.NETWORK_EXCEPTION, message + " Retry, and see docs/proxy.md if this lasts.")
+            Errors.NETWORK_EXCEPTION,
+            message + " Retry, and see docs/secure/proxy.md if this lasts.")
         : HttpException.unknownOutcome(
             Errors.NETWORK_EXCEPTION, message + " The write may still take effect.");
   }

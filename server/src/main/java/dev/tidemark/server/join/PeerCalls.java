@@ -124,7 +124,7 @@ final class PeerCalls implements AutoCloseable {
             .toList();
     if (controllers.isEmpty() && !quorum.nodes().isEmpty()) {
       return new Peer.Unreachable(
-          "%s has no controller listener named %s. If it is a standalone node, add one and restart it: see 'Growing a standalone node' in docs/grow.md"
+          "%s has no controller listener named %s. If it is a standalone node, add one and restart it: see 'Growing a standalone node' in docs/run/grow.md"
               .formatted(address.text(), name),
           true);
     }
@@ -182,7 +182,7 @@ final class PeerCalls implements AutoCloseable {
     return new Admission(
         Errors.NOT_CONTROLLER,
         AdmissionRequest.NO_ID,
-        "cluster %s has no active controller that this node can reach%s; start a majority of its voters or, if their disks are lost, see docs/lost-quorum.md"
+        "cluster %s has no active controller that this node can reach%s; start a majority of its voters or, if their disks are lost, see docs/troubleshoot/lost-quorum.md"
             .formatted(cluster.id(), problems));
   }
 

@@ -110,7 +110,7 @@ final class TransactionWatch {
         (one, verdict) -> {
           if (verdict == Verdict.HANGING) {
             problems.add(
-                "%s has a hanging transaction from offset %d on, which prevents a planned promotion. Unless its producer still runs, abort it at the source; see docs/migrate.md#hanging-transactions."
+                "%s has a hanging transaction from offset %d on, which prevents a planned promotion. Unless its producer still runs, abort it at the source; see docs/run/migrate.md#hanging-transactions."
                     .formatted(one.partition(), one.startOffset()));
           } else if (verdict == Verdict.OVERDUE) {
             problems.add(
@@ -122,7 +122,7 @@ final class TransactionWatch {
                 .forEach(
                     group ->
                         problems.add(
-                            "The offsets of the group %s wait for the transaction at offset %d of %s. Let its producer end it, or see docs/migrate.md#hanging-transactions."
+                            "The offsets of the group %s wait for the transaction at offset %d of %s. Let its producer end it, or see docs/run/migrate.md#hanging-transactions."
                                 .formatted(group, one.startOffset(), one.partition())));
           }
         });

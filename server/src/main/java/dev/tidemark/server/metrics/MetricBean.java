@@ -72,6 +72,6 @@ final class MetricBean implements DynamicMBean {
                             false))
                 .toArray(MBeanAttributeInfo[]::new);
     return new MBeanInfo(
-        MetricBean.class.getName(), "See docs/monitoring.md", attributes, null, null, null);
+        MetricBean.class.getName(), "See docs/run/monitoring.md", attributes, null, null, null);
   }
 }

@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "tidemark scenario",
     description =
-        "Runs replication scenarios on the real broker code, in virtual time; docs/scenarios.md explains how to write one.",
+        "Runs replication scenarios on the real broker code, in virtual time; docs/develop/scenarios.md explains how to write one.",
     subcommands = {ScenarioRunCommand.class, ScenarioListCommand.class})
 public final class ScenarioCommand implements Runnable {
   static final int PASSED = 0;

@@ -39,8 +39,8 @@ final class ReplicaDamage {
   }
 
   /**
-   * Stops the node and removes a partition directory, as docs/operations.md advises for a replica
-   * that differs from the others.
+   * Stops the node and removes a partition directory, as docs/troubleshoot/partitions.md advises
+   * for a replica that differs from the others.
    */
   void remove(ClusterNode node, int durationMs) {
     PartitionReplica replica = drawReplica(node);

@@ -42,7 +42,7 @@ class VocabularyTest {
 
   @Test
   void theReferenceListsEveryPattern() throws IOException {
-    String reference = Files.readString(Path.of("..", "docs", "scenarios.md"));
+    String reference = Files.readString(Path.of("..", "docs", "develop/scenarios.md"));
     List<String> missing =
         Vocabulary.patterns().stream()
             .filter(pattern -> !reference.contains("`" + pattern + "`"))
@@ -60,7 +60,7 @@ class VocabularyTest {
       }
     }
     List<String> shown =
-        Files.readString(Path.of("..", "docs", "scenarios.md"))
+        Files.readString(Path.of("..", "docs", "develop/scenarios.md"))
             .lines()
             .filter(line -> line.matches(" {4}\\S.*| {8}.*"))
             .toList();

@@ -13,9 +13,9 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Measures how long requests hold a shard, for docs/limits.md. It fills each array of each API with
- * as many entries as a node accepts, sends that to a node with 20,000 topics as a user without ACLs
- * and as a super user, and prints the API's longest event in CPU time.
+ * Measures how long requests hold a shard, for docs/reference/limits.md. It fills each array of
+ * each API with as many entries as a node accepts, sends that to a node with 20,000 topics as a
+ * user without ACLs and as a super user, and prints the API's longest event in CPU time.
  *
  * <p>Many of those fail, so it begins with {@link HeavyRequests}, which succeed. The timers that
  * follow each of these are printed apart, since they do the periodic work of the node.

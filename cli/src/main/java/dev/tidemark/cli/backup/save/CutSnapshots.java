@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Brings the copies to one instant of the cluster: copy, cut, finish, check, and again if that has
- * failed. See docs/decisions/0059-a-backup-is-one-instant.md.
+ * failed. See docs/internals/decisions/0059-a-backup-is-one-instant.md.
  */
 final class CutSnapshots implements AutoCloseable {
   private static final int MAX_CUTS = 5;
