@@ -131,7 +131,7 @@ final class BackgroundFiles {
             "roll",
             () -> {
               log.activity().touch();
-              startRoll(state.logEndOffset);
+              startRoll(state.logEndOffset());
             });
       } catch (IOException e) {
         IOException unused = status.failed("roll", e);
@@ -178,7 +178,7 @@ final class BackgroundFiles {
       roll.waiters.clear();
       abandoned = roll;
       roll = null;
-      log.state().hasUnfinishedRoll = true;
+      log.state().abandonRoll();
       later.accept(() -> Failures.notifyEach(waiters, Runnable::run));
     }
   }

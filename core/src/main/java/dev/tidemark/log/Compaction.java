@@ -69,8 +69,8 @@ public final class Compaction {
 
   public Need need(long highWatermark) throws IOException {
     if (status.isClosedOrFailed()
-        || !state.config.compact()
-        || progress().isApplied(state.logStartOffset)) {
+        || !state.config().compact()
+        || progress().isApplied(state.logStartOffset())) {
       return Need.NOTHING;
     }
     CompactionState progress = progress();
@@ -86,7 +86,7 @@ public final class Compaction {
     // Waiting for the whole mark could last for ever, since the leader keeps raising it.
     long aged = marks.agedEndOffset(progress);
     if (aged < mark.compactedBelow()
-        && aged <= Math.max(progress.cleanBelow(), state.logStartOffset)) {
+        && aged <= Math.max(progress.cleanBelow(), state.logStartOffset())) {
       return Need.TIME;
     }
     int last = state.segments.floor(mark.compactedBelow() - 1);
@@ -95,7 +95,7 @@ public final class Compaction {
     }
     boolean isSynced =
         state.flushes.syncedEndOffset() >= mark.horizon()
-            && state.flushes.recoveryPoint() >= state.segments.endOffset(last, state.logEndOffset)
+            && state.flushes.recoveryPoint() >= state.segments.endOffset(last, state.logEndOffset())
             && IntStream.rangeClosed(0, last).noneMatch(i -> state.segments.get(i).isDirty());
     return isSynced ? Need.PASS : Need.FLUSH;
   }
@@ -110,8 +110,8 @@ public final class Compaction {
    */
   public boolean allows(Cleaner cleaner) throws IOException {
     LogConfig planned = cleaner.plan().config();
-    return state.config.compact()
-        && (state.config.minCompactionLagMs() <= planned.minCompactionLagMs()
+    return state.config().compact()
+        && (state.config().minCompactionLagMs() <= planned.minCompactionLagMs()
             || !marks.isWithinLag(cleaner.plan().before()));
   }
 
@@ -125,7 +125,7 @@ public final class Compaction {
 
   /** Starts the roll of a served log in the background, unless it must wait for a truncation. */
   public void startRoll() {
-    BackgroundFiles background = Objects.requireNonNull(state.background);
+    BackgroundFiles background = Objects.requireNonNull(state.background());
     background.onOverfilled(state.segments.active());
     background.rollIfOverfilled();
   }
@@ -149,7 +149,7 @@ public final class Compaction {
    * does not indicate damage, and the pass must be abandoned. Call between steps.
    */
   public boolean hasSourcesOf(Cleaner cleaner) {
-    return cleaner.truncations() == state.truncations && hasSegments(cleaner.remainingSources());
+    return cleaner.truncations() == state.truncations() && hasSegments(cleaner.remainingSources());
   }
 
   /**
@@ -159,7 +159,7 @@ public final class Compaction {
    * @return false if the log has changed, in which case the pass must be abandoned
    */
   public boolean onStep(Cleaner cleaner, Cleaner.Progress progress) throws IOException {
-    if (status.isClosedOrFailed() || cleaner.truncations() != state.truncations) {
+    if (status.isClosedOrFailed() || cleaner.truncations() != state.truncations()) {
       return false;
     }
     if (progress == Cleaner.Progress.PURGED) {
@@ -199,22 +199,22 @@ public final class Compaction {
           window.producerId(),
           new LastBatch(last == null ? -1 : last.lastOffset(), window.epoch()));
     }
-    LeaderEpochs epochs = LeaderEpochs.of(state.epochs.starts());
+    LeaderEpochs epochs = LeaderEpochs.of(state.epochs().starts());
     return new CleaningPlan(
         state.id,
         state.dir,
-        state.config,
+        state.config(),
         progress,
         purgeableBelow(progress),
         Math.max(progress.cleanBelow(), readsFrom),
         sources,
-        new LogReader(state).abortedTransactions(state.logStartOffset, state.logEndOffset),
+        new LogReader(state).abortedTransactions(state.logStartOffset(), state.logEndOffset()),
         lastBatches,
-        state.truncations,
+        state.truncations(),
         state.clock.wallMs(),
         state.clock.expiryMs(),
         epochs,
-        isReplicated ? new StoredBatchRules(epochs, state.logStartOffset) : null,
+        isReplicated ? new StoredBatchRules(epochs, state.logStartOffset()) : null,
         isReplicated && !proposed.equals(CompactionMark.NONE));
   }
 
@@ -224,13 +224,13 @@ public final class Compaction {
    */
   private List<Source> sourcesBelow(long endOffset) throws IOException {
     List<Source> sources = new ArrayList<>();
-    long start = state.logStartOffset;
+    long start = state.logStartOffset();
     for (int i = Math.max(0, state.segments.floor(start)); i < state.segments.count() - 1; i++) {
       Segment segment = state.segments.get(i);
       if (segment.baseOffset() < endOffset && segment.size() > 0) {
         int position = segment.baseOffset() < start ? segment.checkedPositionOf(start) : 0;
         if (position < segment.size()) {
-          long end = state.segments.endOffset(i, state.logEndOffset);
+          long end = state.segments.endOffset(i, state.logEndOffset());
           sources.add(new Source(segment.baseOffset(), position, segment.size(), end));
         }
       }
@@ -251,18 +251,12 @@ public final class Compaction {
       return false;
     }
     int last = first + cleaned.sources().size() - 1;
-    long end = state.segments.endOffset(last, state.logEndOffset);
-    List<Segment> sources = new ArrayList<>();
-    for (int i = last; i >= first; i--) {
-      sources.add(state.segments.get(i));
-      state.onDropped(state.segments.get(i));
-    }
-    state.segments.replace(
-        first,
-        cleaned.sources().size(),
-        Segment.resumed(state.dir, cleaned.summary(), state.clock.wallMs()));
-    state.onTxnIndexSealed(state.segments.get(first));
-    state.clearPositionCache();
+    long end = state.segments.endOffset(last, state.logEndOffset());
+    List<Segment> sources =
+        state.replaceSegments(
+            first,
+            cleaned.sources().size(),
+            Segment.resumed(state.dir, cleaned.summary(), state.clock.wallMs()));
 
     List<String> snapshots = removeSnapshots(end);
     state.rename(

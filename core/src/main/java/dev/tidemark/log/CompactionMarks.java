@@ -46,7 +46,7 @@ public final class CompactionMarks {
   public CompactionState loaded() {
     CompactionMark mark = state.manifest.loaded().compaction().mark();
     boolean mayStillCatchUp =
-        mark.horizon() > state.logEndOffset && state.epochs.latest() <= mark.horizonEpoch();
+        mark.horizon() > state.logEndOffset() && state.epochs().latest() <= mark.horizonEpoch();
     if (!mayStillCatchUp && !hasRecordsOf(mark)) {
       dropMark();
     }
@@ -55,19 +55,19 @@ public final class CompactionMarks {
 
   /** Whether the log has, or has deleted, the records that a mark was decided on. */
   public boolean hasRecordsOf(CompactionMark mark) {
-    return mark.horizon() <= state.logStartOffset
-        || (mark.horizon() <= state.logEndOffset
-            && state.epochs.epochForOffset(mark.horizon() - 1) == mark.horizonEpoch());
+    return mark.horizon() <= state.logStartOffset()
+        || (mark.horizon() <= state.logEndOffset()
+            && state.epochs().epochForOffset(mark.horizon() - 1) == mark.horizonEpoch());
   }
 
   /** Call if the partition's leader lacks the records of this log's mark. */
   public void dropMark() {
-    state.edit(new LogEdit.DropMark(state.logEndOffset));
+    state.edit(new LogEdit.DropMark(state.logEndOffset()));
   }
 
   /** The first dirty offset. */
   public long cleanEndOffset() {
-    return Math.min(state.manifest.loaded().compaction().cleanBelow(), state.logEndOffset);
+    return Math.min(state.manifest.loaded().compaction().cleanBelow(), state.logEndOffset());
   }
 
   /** Truncating below this offset leaves the log without records that compaction has removed. */
@@ -92,7 +92,7 @@ public final class CompactionMarks {
       state.manifest.apply(
           state.segments.sizeInBytes() == 0
               ? new LogEdit.StartCopy(source, state.clock.wallMs())
-              : new LogEdit.ContinueCopy(source, state.logEndOffset));
+              : new LogEdit.ContinueCopy(source, state.logEndOffset()));
     }
   }
 
@@ -104,7 +104,7 @@ public final class CompactionMarks {
         .manifest
         .loaded()
         .passes()
-        .expiredBelow(state.clock.expiryMs(), state.config.deleteRetentionMs());
+        .expiredBelow(state.clock.expiryMs(), state.config().deleteRetentionMs());
   }
 
   /** Ends the cleaner's backoff, since it has a mark to apply. */
@@ -119,7 +119,7 @@ public final class CompactionMarks {
     }
     try {
       return dirtySectionBelow(
-          Math.max(current().mark().compactedBelow(), state.logStartOffset), highWatermark);
+          Math.max(current().mark().compactedBelow(), state.logStartOffset()), highWatermark);
     } finally {
       activity.trackOpenFiles();
     }
@@ -143,7 +143,7 @@ public final class CompactionMarks {
         purges ? expired : 0,
         purges ? endOffset : 0,
         horizon,
-        state.epochs.epochForOffset(horizon - 1));
+        state.epochs().epochForOffset(horizon - 1));
   }
 
   /**
@@ -173,7 +173,7 @@ public final class CompactionMarks {
     boolean overdue = false;
     for (int i = 0; i < state.segments.count() - 1; i++) {
       Segment segment = state.segments.get(i);
-      long segmentEnd = state.segments.endOffset(i, state.logEndOffset);
+      long segmentEnd = state.segments.endOffset(i, state.logEndOffset());
       if (segmentEnd > bound || segment.isDirty()) {
         break;
       }
@@ -206,13 +206,13 @@ public final class CompactionMarks {
    * transactions.
    */
   private boolean hasUncommittedAbort(long endOffset, long highWatermark) throws IOException {
-    return highWatermark < state.logEndOffset
+    return highWatermark < state.logEndOffset()
         && !new LogReader(state).abortedTransactions(highWatermark, endOffset).isEmpty();
   }
 
   /** No index lists commit markers, so any offset from before a restart may be one. */
   private boolean mayHaveUncommittedMarker(long highWatermark) {
-    return highWatermark < state.restoredEndOffset
+    return highWatermark < state.restoredEndOffset()
         && state.producers.sorted().stream().anyMatch(window -> window.coordinatorEpoch() >= 0);
   }
 
@@ -227,9 +227,9 @@ public final class CompactionMarks {
    * that ends above the mark, only the first batch counts.
    */
   long agedEndOffset(CompactionState progress) throws IOException {
-    long aged = Math.max(progress.cleanBelow(), state.logStartOffset);
+    long aged = Math.max(progress.cleanBelow(), state.logStartOffset());
     long end = progress.mark().compactedBelow();
-    if (state.config.minCompactionLagMs() == 0 || aged >= end) {
+    if (state.config().minCompactionLagMs() == 0 || aged >= end) {
       return end;
     }
     try {
@@ -237,7 +237,7 @@ public final class CompactionMarks {
           i <= state.segments.floor(end - 1);
           i++) {
         Segment segment = state.segments.get(i);
-        long segmentEnd = state.segments.endOffset(i, state.logEndOffset);
+        long segmentEnd = state.segments.endOffset(i, state.logEndOffset());
         if (segment.size() == 0) {
           continue;
         }
@@ -260,13 +260,13 @@ public final class CompactionMarks {
   }
 
   private boolean isTooYoung(Segment segment, Timestamp timestamp, long nowMs) throws IOException {
-    long lagMs = state.config.minCompactionLagMs();
+    long lagMs = state.config().minCompactionLagMs();
     return lagMs > 0 && nowMs - segment.agesFromMs(timestamp.ms(), state.clock.wallMs()) < lagMs;
   }
 
   private boolean isOverdue(Segment segment, @Nullable SegmentSuffix rest, long nowMs)
       throws IOException {
-    long lagMs = state.config.maxCompactionLagMs();
+    long lagMs = state.config().maxCompactionLagMs();
     if (lagMs == Long.MAX_VALUE) {
       return false;
     }

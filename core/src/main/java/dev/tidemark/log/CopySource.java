@@ -32,8 +32,8 @@ public final class CopySource {
     this.log = log;
     this.state = log.state();
     this.view = log.view();
-    this.startOffset = state.logStartOffset;
-    this.truncations = state.truncations;
+    this.startOffset = state.logStartOffset();
+    this.truncations = state.truncations();
     this.atStart = state.manifest.loaded();
   }
 
@@ -44,7 +44,7 @@ public final class CopySource {
     if (replayed == null) {
       throw new IOException("the producer state of " + log.id() + " cannot be read");
     }
-    long offset = replayed.logEndOffset;
+    long offset = replayed.logEndOffset();
     if (copy.logEndOffset() != offset || copy.sizeInBytes() > 0 || !copy.producers().isEmpty()) {
       copy.truncation().truncateFullyAndStartAt(offset);
     }
@@ -61,14 +61,15 @@ public final class CopySource {
 
   private LogState replayToFirstBatch(LogState frozen) throws IOException {
     Segment segment = frozen.segments.get(Math.max(0, frozen.segments.floor(startOffset)));
-    frozen.logEndOffset = startOffset;
+    long offset = startOffset;
     if (startOffset > segment.baseOffset()) {
       BatchCursor first = segment.cursor(segment.checkedPositionOf(startOffset));
       if (first.next()) {
-        frozen.logEndOffset = Math.min(startOffset, first.header().baseOffset());
+        offset = Math.min(startOffset, first.header().baseOffset());
       }
     }
-    new ProducerReplay(frozen, false).run(frozen.logEndOffset);
+    frozen.rewindView(offset);
+    new ProducerReplay(frozen, false).run(offset);
     return frozen;
   }
 
@@ -88,8 +89,8 @@ public final class CopySource {
    */
   public boolean isCopyOutdated(long copyEndOffset) {
 
-    return state.truncations != truncations
-        || state.logStartOffset > nextOffset(copyEndOffset)
+    return state.truncations() != truncations
+        || state.logStartOffset() > nextOffset(copyEndOffset)
         || !atStart.purged().equals(state.manifest.loaded().purged());
   }
 
@@ -98,7 +99,7 @@ public final class CopySource {
     try {
       LogRead read = log.read(nextOffset(copyEndOffset), maxBytes, true, log.logEndOffset());
       return new Step(
-          read, new StoredBatchRules(LeaderEpochs.of(state.epochs.starts()), startOffset));
+          read, new StoredBatchRules(LeaderEpochs.of(state.epochs().starts()), startOffset));
     } catch (LogOffsetOutOfRangeException e) {
       throw new IOException(e.getMessage(), e);
     }
@@ -111,10 +112,11 @@ public final class CopySource {
   public void finish(PartitionLog copy) throws IOException {
 
     copy.manifest().apply(new LogEdit.FinishMove(state.manifest.current(), atStart.compaction()));
-    copy.manifest().apply(new LogEdit.SetStart(state.logStartOffset));
+    copy.manifest().apply(new LogEdit.SetStart(state.logStartOffset()));
     copy.manifest().commit();
-    copy.state().epochs = LeaderEpochs.of(state.epochs.startsBelow(state.logEndOffset));
-    copy.state().epochs.markChanged();
+    LeaderEpochs epochs = LeaderEpochs.of(state.epochs().startsBelow(state.logEndOffset()));
+    epochs.markChanged();
+    copy.state().replaceEpochs(epochs);
   }
 
   /** A slice of the source's batches. It keeps a file open until it is appended. */

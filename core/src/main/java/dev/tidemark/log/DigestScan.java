@@ -122,7 +122,7 @@ public final class DigestScan {
   public boolean repairIndex(PartitionLog log) {
     LogState state = log.state();
     // A contradiction that rebuilds do not end must be reported.
-    boolean rebuilds = isIndexWrong && state.txnIndexRebuilds < state.segments.count();
+    boolean rebuilds = isIndexWrong && state.txnIndexRebuilds() < state.segments.count();
     if (rebuilds) {
       state.onTxnIndexDamaged(state.segments.get(state.segments.floor(checkedMarkerOffset)));
     }
@@ -140,7 +140,7 @@ public final class DigestScan {
     if (query.startOffset() < logStartOffset) {
       return Optional.of(RangeDigest.of(Status.DELETED, logStartOffset, -1));
     }
-    if (query.horizon() > log.logEndOffset) {
+    if (query.horizon() > log.logEndOffset()) {
       return Optional.of(RangeDigest.of(Status.UNAVAILABLE));
     }
     if (isCompacting) {
@@ -168,7 +168,7 @@ public final class DigestScan {
     }
     while (mayContinue(maxBytesRead)) {
       Segment segment = log.segments.get(segmentIndex);
-      long segmentEnd = log.segments.endOffset(segmentIndex, log.logEndOffset);
+      long segmentEnd = log.segments.endOffset(segmentIndex, log.logEndOffset());
       if (position < segment.size()) {
         scan(log, segment, segmentEnd, maxBytesRead);
       } else {
@@ -195,7 +195,7 @@ public final class DigestScan {
             .cursor(position, skips ? BatchHeader.SIZE : BUFFER_BYTES)
             .from(nextOffset == query.startOffset() ? 0 : nextOffset)
             .below(segmentEnd)
-            .withEpochs(new StoredBatchRules(log.epochs, log.logStartOffset));
+            .withEpochs(new StoredBatchRules(log.epochs(), log.logStartOffset()));
     do {
       cursor.next();
       if (checksCrc) {
@@ -289,7 +289,7 @@ public final class DigestScan {
         Arrays.stream(sums).boxed().toList(),
         logStartOffset,
         firstOffset,
-        isCompacted || isRewritten || (hasHole && log.config.compact()),
+        isCompacted || isRewritten || (hasHole && log.config().compact()),
         isRewritten,
         hasHole || isIndexWrong,
         bytesRead);

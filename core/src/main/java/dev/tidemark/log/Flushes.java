@@ -138,7 +138,7 @@ final class Flushes {
   }
 
   boolean isDue(LogConfig config, long monotonicMs) {
-    long unsynced = state.logEndOffset - durableEndOffset();
+    long unsynced = state.logEndOffset() - durableEndOffset();
     return sealedUnsynced
         || (unsynced > 0 && unsynced >= config.flushMessages())
         || (unsyncedSinceMs >= 0 && monotonicMs - unsyncedSinceMs >= config.flushMs());
@@ -169,15 +169,15 @@ final class Flushes {
             inProgress.peekLast(),
             nextTruncation,
             marks,
-            state.logEndOffset,
+            state.logEndOffset(),
             nextRecoveryPoint(),
             segments,
             files,
             state.dir,
             state.unsynced.take(),
             state.unsynced.takeNamesChanged());
-    if (segments.size() > 1 && state.background != null) { // the I/O timeout allows for one
-      flush.reportProgressTo(state.background::onProgress);
+    if (segments.size() > 1 && state.background() != null) { // the I/O timeout allows for one
+      flush.reportProgressTo(state.background()::onProgress);
     }
     nextTruncation = null;
     unsyncedSinceMs = -1;
@@ -196,16 +196,16 @@ final class Flushes {
    */
   private long nextRecoveryPoint() {
     boolean withinActive = state.segments.active().size() > 0;
-    return withinActive ? state.logEndOffset - 1 : state.logEndOffset;
+    return withinActive ? state.logEndOffset() - 1 : state.logEndOffset();
   }
 
   /** Records that the caller has synced all of the log's files by other means. */
   void markAllSynced() {
-    syncedEndOffset = state.logEndOffset;
+    syncedEndOffset = state.logEndOffset();
     recoveryPoint = Math.max(recoveryPoint, nextRecoveryPoint());
     unsyncedSinceMs = -1;
     sealedUnsynced = false;
-    state.changed = true;
+    state.markChanged();
   }
 
   /** Completes a flush. Returns false if it failed. */
@@ -224,7 +224,7 @@ final class Flushes {
         syncedEndOffset = Math.max(syncedEndOffset, first.endOffset());
         recoveryPoint = Math.max(recoveryPoint, first.recoveryPoint());
         first.marks().onSynced();
-        state.changed = true;
+        state.markChanged();
       }
       first = inProgress.peek();
     }

@@ -83,7 +83,7 @@ final class HeaderDamage {
       return false;
     }
     int stored = new BatchHeader().wrap(bytes, 0).crc();
-    long end = Math.min(size, position + state.config.maxMessageBytes());
+    long end = Math.min(size, position + state.config().maxMessageBytes());
     ByteBuffer part = ByteBuffer.allocate(BatchScanner.LONG_SCAN_BYTES);
     CRC32C crc = new CRC32C();
     for (long at = position + BatchHeader.CRC_COVERS_FROM; at < end; at += part.capacity()) {
@@ -112,7 +112,7 @@ final class HeaderDamage {
     int epoch = batch.leaderEpoch();
     // Metadata restored from a backup may be older than a healthy log, so a higher epoch is
     // accepted if the log's leader epoch checkpoint also has it.
-    if (epoch > options.maxLeaderEpoch() && epoch > state.epochs.latest()) {
+    if (epoch > options.maxLeaderEpoch() && epoch > state.epochs().latest()) {
       return "has a batch of leader epoch %d, though the last leader had epoch %d"
           .formatted(epoch, options.maxLeaderEpoch());
     }

@@ -26,11 +26,11 @@ final class JournalMark {
     this.log = log;
     this.segment = log.state().segments.active();
     this.token = token;
-    this.truncations = log.state().truncations;
+    this.truncations = log.state().truncations();
   }
 
   boolean hasEnded() {
-    return log.state().segments.active() != segment || log.state().truncations != truncations;
+    return log.state().segments.active() != segment || log.state().truncations() != truncations;
   }
 
   int durableBytes() {

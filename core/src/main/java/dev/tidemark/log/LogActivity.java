@@ -115,10 +115,10 @@ final class LogActivity {
     trackOpenFiles();
     boolean busy =
         open
-            || state.changed
+            || state.isChanged()
             || log.syncs().isFlushing()
             || log.syncs().needsFlush()
-            || !state.filesToDelete.isEmpty();
+            || state.hasFilesToDelete();
     active = busy;
     return !busy;
   }
@@ -137,7 +137,7 @@ final class LogActivity {
     try {
       return Math.min(
           log.retention().dueMs(mayReadFiles),
-          state.producers.firstExpiryMs(state.config.producerIdExpirationMs()));
+          state.producers.firstExpiryMs(state.config().producerIdExpirationMs()));
     } finally {
       if (!wasOpen && state.hasOpenFiles()) {
         closeFiles(true);

@@ -73,7 +73,7 @@ final class LogAppender {
           duplicate.firstOffset(),
           duplicate.lastOffset(),
           duplicate.timestampMs(),
-          state.logStartOffset,
+          state.logStartOffset(),
           true);
     }
     return write(records, leaderEpoch, AppendOrigin.CLIENT, mayWait);
@@ -84,31 +84,31 @@ final class LogAppender {
       throws AppendRejectedException, IOException {
     int start = batches.position();
     int end = batches.limit();
-    if (end - start > state.config.segmentBytes()) {
+    if (end - start > state.config().segmentBytes()) {
       throw new AppendRejectedException(
           Errors.RECORD_LIST_TOO_LARGE,
           (end - start)
               + " bytes of records for "
               + state.id
               + " do not fit into a segment, segment.bytes = "
-              + state.config.segmentBytes()
+              + state.config().segmentBytes()
               + ".");
     }
-    long base = state.logEndOffset;
+    long base = state.logEndOffset();
     long last = assign(batches, leaderEpoch, origin);
     if (origin != AppendOrigin.COORDINATOR || !postponeRoll(end - start, last)) {
       maybeRoll(end - start, base, last, header.maxTimestampMs(), mayWait);
     }
     writeRun(batches, start, end, false);
     long appendTimeMs =
-        origin == AppendOrigin.CLIENT && state.config.logAppendTime()
+        origin == AppendOrigin.CLIENT && state.config().logAppendTime()
             ? header.maxTimestampMs()
             : -1;
-    return new AppendResult(base, last, appendTimeMs, state.logStartOffset, false);
+    return new AppendResult(base, last, appendTimeMs, state.logStartOffset(), false);
   }
 
   private BatchRules rules() {
-    LogConfig config = state.config;
+    LogConfig config = state.config();
     return new BatchRules(
         state.id.dirName(),
         config.compact(),
@@ -139,7 +139,7 @@ final class LogAppender {
   /** Assigns offsets and the leader epoch to all batches. Returns the last offset. */
   private long assign(ByteBuffer batches, int leaderEpoch, AppendOrigin origin)
       throws AppendRejectedException {
-    long next = state.logEndOffset;
+    long next = state.logEndOffset();
     int at = batches.position();
     while (at < batches.limit()) {
       requireCompleteBatch(batches, at);
@@ -151,7 +151,7 @@ final class LogAppender {
       next = header.lastOffset() + 1;
       at += (int) header.sizeInBytes();
     }
-    if (next == state.logEndOffset) {
+    if (next == state.logEndOffset()) {
       throw new AppendRejectedException(
           Errors.INVALID_RECORD, "There is no record batch for " + state.id);
     }
@@ -208,13 +208,13 @@ final class LogAppender {
       int size = (int) header.sizeInBytes();
       if (base < 0) {
         base = header.baseOffset();
-        if (base < state.logEndOffset) {
+        if (base < state.logEndOffset()) {
           truncation.rebase(base);
         }
       }
       if (runBase < 0) {
         runBase = header.baseOffset();
-      } else if (at + size - runStart > state.config.segmentBytes()
+      } else if (at + size - runStart > state.config().segmentBytes()
           || header.lastOffset() - runBase > Integer.MAX_VALUE) {
         maybeRoll(at - runStart, runBase, last, runMaxTimestampMs, mayWait && runStart == start);
         writeRun(records, runStart, at, runHasGap);
@@ -224,7 +224,7 @@ final class LogAppender {
         runBase = header.baseOffset();
         runMaxTimestampMs = -1;
       }
-      runHasGap |= header.baseOffset() > (last < 0 ? state.logEndOffset : last + 1);
+      runHasGap |= header.baseOffset() > (last < 0 ? state.logEndOffset() : last + 1);
       last = header.lastOffset();
       runMaxTimestampMs = Math.max(runMaxTimestampMs, header.maxTimestampMs());
       at += size;
@@ -234,7 +234,7 @@ final class LogAppender {
       writeRun(records, runStart, at, runHasGap);
     }
     records.limit(end).position(start);
-    return new AppendResult(base, last, -1, state.logStartOffset, false);
+    return new AppendResult(base, last, -1, state.logStartOffset(), false);
   }
 
   private boolean isCompleteBatch(ByteBuffer records, int at) {
@@ -247,7 +247,7 @@ final class LogAppender {
   }
 
   private void checkReplicated(ByteBuffer records) throws AppendRejectedException {
-    long expectedOffset = state.logEndOffset;
+    long expectedOffset = state.logEndOffset();
     int start = records.position();
     for (int at = start; isCompleteBatch(records, at); at += (int) header.sizeInBytes()) {
       checkReplicatedBatch(at - start, expectedOffset);
@@ -278,7 +278,7 @@ final class LogAppender {
   }
 
   private boolean isEmpty() {
-    return state.logStartOffset == state.logEndOffset && state.segments.sizeInBytes() == 0;
+    return state.logStartOffset() == state.logEndOffset() && state.segments.sizeInBytes() == 0;
   }
 
   /** Writes batches that belong to one segment, and then updates the log's state. */
@@ -312,11 +312,12 @@ final class LogAppender {
    */
   private boolean postponeRoll(int bytes, long last) throws IOException {
     Segment active = state.segments.active();
-    BackgroundFiles background = state.background;
+    BackgroundFiles background = state.background();
     if (background == null || !active.canHold(bytes, last)) {
       return false;
     }
-    if (active.mustRoll(bytes, last, header.maxTimestampMs(), state.config, state.clock.wallMs())) {
+    if (active.mustRoll(
+        bytes, last, header.maxTimestampMs(), state.config(), state.clock.wallMs())) {
       background.onOverfilled(active);
     }
     return true;
@@ -325,20 +326,19 @@ final class LogAppender {
   private void maybeRoll(int bytes, long base, long last, long maxTimestampMs, boolean mayWait)
       throws SegmentRollingException, IOException {
     Segment active = state.segments.active();
-    if (!active.mustRoll(bytes, last, maxTimestampMs, state.config, state.clock.wallMs())) {
+    if (!active.mustRoll(bytes, last, maxTimestampMs, state.config(), state.clock.wallMs())) {
       return;
     }
-    boolean farGap = last - state.logEndOffset > Integer.MAX_VALUE;
-    long newBase = farGap ? base : state.logEndOffset;
-    BackgroundFiles background = state.background;
+    boolean farGap = last - state.logEndOffset() > Integer.MAX_VALUE;
+    long newBase = farGap ? base : state.logEndOffset();
+    BackgroundFiles background = state.background();
     if (active.size() > 0 && mayWait && !farGap && background != null) {
       background.startRoll(newBase);
       throw new SegmentRollingException(state.id);
     } else if (active.size() > 0) {
       state.roll(newBase);
     } else {
-      state.segments.removeLast();
-      state.drop(active);
+      state.deleteLastSegment();
       state.startSegment(newBase);
     }
   }

@@ -68,8 +68,8 @@ final class LogClosing {
       TxnIndexChecksum.seal(state.dir, active.baseOffset(), active.txnSums());
       state.onTxnIndexSealed(active);
     }
-    if (!state.snapshots.has(state.logEndOffset) && state.needsProducerSnapshot()) {
-      state.snapshots.take(state.logEndOffset, state.producers);
+    if (!state.snapshots.has(state.logEndOffset()) && state.needsProducerSnapshot()) {
+      state.snapshots.take(state.logEndOffset(), state.producers);
     }
     state.writeEpochs();
     state.closeFiles(); // close now, since thousands of logs may be waiting for the same sync

@@ -14,12 +14,12 @@ public final class LogEpochs {
 
   /** The latest leader epoch, or -1. */
   public int latestEpoch() {
-    return state.epochs.latest();
+    return state.epochs().latest();
   }
 
   /** The end offset of a leader epoch; see {@link EpochEnd}. */
   public EpochEnd endOffsetForEpoch(int epoch) {
-    return state.epochs.endOffsetFor(epoch, state.logStartOffset, state.logEndOffset);
+    return state.epochs().endOffsetFor(epoch, state.logStartOffset(), state.logEndOffset());
   }
 
   /**
@@ -28,17 +28,17 @@ public final class LogEpochs {
    * the cache.
    */
   public EpochEnd trueEndOffsetForEpoch(int epoch) {
-    return state.epochs.trueEndOffsetFor(epoch, state.logEndOffset);
+    return state.epochs().trueEndOffsetFor(epoch, state.logEndOffset());
   }
 
   /** The leader epoch of the record at {@code offset}, or -1 if unknown. */
   public int epochForOffset(long offset) {
-    return state.epochs.epochForOffset(offset);
+    return state.epochs().epochForOffset(offset);
   }
 
   /** The leader epochs from the log start offset on, ascending. */
   public List<EpochStart> epochStarts() {
-    return state.epochs.startsFrom(state.logStartOffset);
+    return state.epochs().startsFrom(state.logStartOffset());
   }
 
   /**
@@ -46,11 +46,11 @@ public final class LogEpochs {
    * follows (KAFKA-7415). The entry is written with the flush of the epoch's first records.
    */
   public void assignEpochStart(int epoch) {
-    state.epochs.assignAtEnd(epoch, state.logEndOffset);
+    state.epochs().assignAtEnd(epoch, state.logEndOffset());
   }
 
   /** Undoes {@link #assignEpochStart} if no record has followed. */
   public void removeEmptyEpoch() {
-    state.epochs.truncateFromEnd(state.logEndOffset);
+    state.epochs().truncateFromEnd(state.logEndOffset());
   }
 }

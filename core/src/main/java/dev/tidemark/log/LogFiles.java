@@ -44,8 +44,7 @@ public final class LogFiles {
 
   /** Moves rolls and segment renames off the shard, into these queues. */
   public void useBackground(Background background) {
-    state.background = new BackgroundFiles(log, status, background);
-    state.background.commitManifest();
+    state.serveWith(new BackgroundFiles(log, status, background));
   }
 
   /** Brings a served log's manifest up to date in the background. */
@@ -55,8 +54,8 @@ public final class LogFiles {
     } catch (IOException e) {
       status.failureLog().warn("Reading the manifest", e);
     }
-    if (state.background != null) {
-      state.background.commitManifest();
+    if (state.background() != null) {
+      state.background().commitManifest();
     }
   }
 
@@ -76,9 +75,7 @@ public final class LogFiles {
 
   /** Returns and clears the names of the files that await deletion. Any thread may delete them. */
   public List<String> takeFilesToDelete() {
-    List<String> names = List.copyOf(state.filesToDelete);
-    state.filesToDelete = List.of();
-    return names;
+    return state.takeFilesToDelete();
   }
 
   /** Closes the files that were not used since the previous call. They are reopened on demand. */
@@ -92,9 +89,7 @@ public final class LogFiles {
 
   /** Returns whether the log's checkpoint entry has changed since the previous call. */
   public boolean takeChanged() {
-    boolean was = state.changed;
-    state.changed = false;
-    return was;
+    return state.takeChanged();
   }
 
   /**

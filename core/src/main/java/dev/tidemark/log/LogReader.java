@@ -31,11 +31,11 @@ final class LogReader {
 
   LogRead read(long startOffset, int maxBytes, boolean atLeastOneBatch, long endOffsetExclusive)
       throws LogOffsetOutOfRangeException, IOException {
-    if (startOffset < state.logStartOffset || startOffset > state.logEndOffset) {
+    if (startOffset < state.logStartOffset() || startOffset > state.logEndOffset()) {
       throw new LogOffsetOutOfRangeException(
-          state.id, startOffset, state.logStartOffset, state.logEndOffset);
+          state.id, startOffset, state.logStartOffset(), state.logEndOffset());
     }
-    long end = Math.min(endOffsetExclusive, state.logEndOffset);
+    long end = Math.min(endOffsetExclusive, state.logEndOffset());
     if (startOffset >= end || (maxBytes <= 0 && !atLeastOneBatch)) {
       return emptyRead(startOffset);
     }
@@ -52,7 +52,7 @@ final class LogReader {
       int index, int position, long startOffset, int maxBytes, boolean atLeastOne, long end)
       throws IOException {
     Segment segment = state.segments.get(index);
-    long segmentEnd = state.segments.endOffset(index, state.logEndOffset);
+    long segmentEnd = state.segments.endOffset(index, state.logEndOffset());
     int limit = segmentEnd <= end ? segment.size() : position(index, end);
     if (position >= limit) {
       return emptyRead(startOffset);
@@ -79,17 +79,18 @@ final class LogReader {
         length,
         startOffset,
         nextOffset,
-        state.logStartOffset,
-        state.logEndOffset);
+        state.logStartOffset(),
+        state.logEndOffset());
   }
 
   private LogRead emptyRead(long startOffset) {
-    return new LogRead(null, 0, startOffset, startOffset, state.logStartOffset, state.logEndOffset);
+    return new LogRead(
+        null, 0, startOffset, startOffset, state.logStartOffset(), state.logEndOffset());
   }
 
   private int position(int index, long offset) throws IOException {
     Segment segment = state.segments.get(index);
-    if (offset >= state.logEndOffset && index == state.segments.count() - 1) {
+    if (offset >= state.logEndOffset() && index == state.segments.count() - 1) {
       return segment.size();
     }
     int cached = state.positions().get(offset, segment.baseOffset());
@@ -101,7 +102,7 @@ final class LogReader {
    * base offset with those of its neighbors, but a hit in the position cache skips that check.
    */
   void checkBaseOffset(long offset) throws IOException {
-    if (offset < state.logStartOffset || offset >= state.logEndOffset) {
+    if (offset < state.logStartOffset() || offset >= state.logEndOffset()) {
       return;
     }
     Segment segment = state.segments.get(Math.max(0, state.segments.floor(offset)));
@@ -115,7 +116,7 @@ final class LogReader {
   }
 
   long bytesBelow(long offset) throws IOException {
-    if (offset >= state.logEndOffset) {
+    if (offset >= state.logEndOffset()) {
       return state.segments.sizeInBytes();
     }
     int last = Math.max(0, state.segments.floor(offset));
@@ -149,7 +150,7 @@ final class LogReader {
     BatchCursor cursor =
         segment
             .cursor(segment.positionBeforeTime(timestampMs))
-            .below(state.segments.endOffset(index, state.logEndOffset));
+            .below(state.segments.endOffset(index, state.logEndOffset()));
     while (cursor.next()) {
       cursor.requireCrc();
       TimestampedOffset found = inBatch(cursor, timestampMs);
@@ -164,13 +165,13 @@ final class LogReader {
   private @Nullable TimestampedOffset inBatch(BatchCursor cursor, long timestampMs)
       throws IOException {
     BatchHeader batch = cursor.header();
-    if (batch.maxTimestampMs() < timestampMs || batch.lastOffset() < state.logStartOffset) {
+    if (batch.maxTimestampMs() < timestampMs || batch.lastOffset() < state.logStartOffset()) {
       return null;
     }
     cursor.loadBatch();
     BatchRecords.TimestampAndOffset found =
         BatchRecords.firstAtOrAfter(
-            cursor.buffer(), batch.position(), timestampMs, state.logStartOffset);
+            cursor.buffer(), batch.position(), timestampMs, state.logStartOffset());
     return found == null
         ? null
         : new TimestampedOffset(found.timestampMs(), found.offset(), batch.leaderEpoch());
@@ -186,13 +187,13 @@ final class LogReader {
   private @Nullable TimestampedOffset maxTimestamp(long endOffsetExclusive, boolean usesIndexes)
       throws IOException {
     long maxTimestampMs = TimeIndex.NO_TIMESTAMP;
-    for (int i = Math.max(0, state.segments.floor(state.logStartOffset));
+    for (int i = Math.max(0, state.segments.floor(state.logStartOffset()));
         i < state.segments.count() && state.segments.get(i).baseOffset() < endOffsetExclusive;
         i++) {
       Segment segment = state.segments.get(i);
       boolean whole =
-          state.logStartOffset <= segment.baseOffset()
-              && state.segments.endOffset(i, state.logEndOffset) <= endOffsetExclusive;
+          state.logStartOffset() <= segment.baseOffset()
+              && state.segments.endOffset(i, state.logEndOffset()) <= endOffsetExclusive;
       maxTimestampMs =
           Math.max(
               maxTimestampMs,
@@ -210,8 +211,8 @@ final class LogReader {
     long maxTimestampMs = TimeIndex.NO_TIMESTAMP;
     BatchCursor cursor =
         segment
-            .cursor(segment.checkedPositionOf(state.logStartOffset), BatchScanner.LONG_SCAN_BYTES)
-            .below(state.segments.endOffset(index, state.logEndOffset));
+            .cursor(segment.checkedPositionOf(state.logStartOffset()), BatchScanner.LONG_SCAN_BYTES)
+            .below(state.segments.endOffset(index, state.logEndOffset()));
     while (cursor.next()) {
       if (cursor.nextOffset() > endOffsetExclusive) {
         cursor.confirm();
@@ -219,7 +220,7 @@ final class LogReader {
       }
       cursor.requireCrc();
       BatchHeader batch = cursor.header();
-      if (batch.baseOffset() < state.logStartOffset) {
+      if (batch.baseOffset() < state.logStartOffset()) {
         maxTimestampMs = Math.max(maxTimestampMs, maxTimestampFromLogStart(cursor));
       } else if (batch.recordCount() > 0) {
         maxTimestampMs = Math.max(maxTimestampMs, batch.maxTimestampMs());

@@ -75,6 +75,7 @@ final class LogRecovery {
           SegmentMarkers.complete(state.dir, state.segments);
           TxnIndexChecksum.updateAll(state.dir);
           TxnIndexChecksum.loadSums(state.dir, state.segments, names);
+          state.transitionToRecovered();
           return state;
         },
         state::closeFiles);
@@ -95,13 +96,13 @@ final class LogRecovery {
                 + bytes
                 + " bytes, more than a segment can have: it does not belong to this log. Move it away.");
       }
-      state.segments.add(new Segment(state.dir, base, (int) bytes, state.clock.wallMs()));
+      state.loadSegment(new Segment(state.dir, base, (int) bytes, state.clock.wallMs()));
     }
     boolean isNew = state.segments.count() == 0;
     if (isNew) {
       // The segment file is created by the first append.
-      state.logEndOffset = options.logStartOffset();
-      state.segments.add(new Segment(state.dir, state.logEndOffset, 0, state.clock.wallMs()));
+      state.loadEndOffset(options.logStartOffset());
+      state.loadSegment(new Segment(state.dir, state.logEndOffset(), 0, state.clock.wallMs()));
     } else if (!options.cleanShutdown()) {
       state.unsynced.markNamesChanged();
     }
@@ -127,14 +128,13 @@ final class LogRecovery {
     checkIndexesBelow(last);
     Segment active = state.segments.active();
     boolean trusted = active.size() == 0 || active.indexesLookValid();
-    long end = trusted ? active.findEnd(state.config.indexIntervalBytes()) : -1;
+    long end = trusted ? active.findEnd(state.config().indexIntervalBytes()) : -1;
     // After a clean shutdown the recovery point is the log end offset, or the last offset if the
-    // log
-    // has no summary. A higher end suggests a damaged base offset, which the CRC does not cover.
+    // log has no summary. A higher end suggests a damaged base offset, which no CRC covers.
     boolean isRaised =
         end - 1 > options.recoveryPoint() && options.recoveryPoint() > active.baseOffset();
     if (end >= 0 && !isRaised) {
-      state.logEndOffset = end;
+      state.loadEndOffset(end);
       active.loadMaxTimestamp(state.clock.wallMs());
     } else {
       LOG.warn(
@@ -159,7 +159,7 @@ final class LogRecovery {
 
   private void recoverFrom(int first) throws IOException {
     checkIndexesBelow(first);
-    state.logEndOffset = state.segments.get(first).baseOffset();
+    state.loadEndOffset(state.segments.get(first).baseOffset());
     for (int i = first; i < state.segments.count(); i++) {
       Segment segment = state.segments.get(i);
       if (!followsPrevious(segment)) {
@@ -199,10 +199,10 @@ final class LogRecovery {
    */
   private boolean followsPrevious(Segment segment) throws IOException {
     long baseOffset = segment.baseOffset();
-    if (baseOffset <= state.logEndOffset) {
-      return baseOffset == state.logEndOffset;
+    if (baseOffset <= state.logEndOffset()) {
+      return baseOffset == state.logEndOffset();
     }
-    return state.logEndOffset < options.recoveryPoint()
+    return state.logEndOffset() < options.recoveryPoint()
         || state.dir.exists(SegmentMarkers.name(SegmentMarkers.GAP, baseOffset));
   }
 
@@ -218,8 +218,7 @@ final class LogRecovery {
           faultySegment.path(),
           reason,
           position);
-      state.segments.removeLast();
-      state.drop(stray);
+      state.deleteLastSegment();
     }
     state.dir.sync();
   }
@@ -251,14 +250,14 @@ final class LogRecovery {
       if (fault == null) {
         requireEpochInOrder(segment, scanner);
         recordEpoch(scanner.header());
-        segment.onAppended(scanner.header(), state.config.indexIntervalBytes());
+        segment.onAppended(scanner.header(), state.config().indexIntervalBytes());
         next = scanner.header().lastOffset() + 1;
       }
     }
     boolean isCompleteBatch = fault != null;
     fault = fault == null ? scanner.fault() : fault;
     if (index == state.segments.count() - 1 || !synced) {
-      state.logEndOffset = next;
+      state.loadEndOffset(next);
     }
     if (fault == null) {
       if (synced) {
@@ -320,7 +319,7 @@ final class LogRecovery {
 
   private void requireUnsynced(Segment segment, long position, String fault)
       throws CorruptLogException {
-    if (state.logEndOffset < options.recoveryPoint() && !options.cleanShutdown()) {
+    if (state.logEndOffset() < options.recoveryPoint() && !options.cleanShutdown()) {
       throw damaged(segment, position, fault);
     }
   }
@@ -344,30 +343,30 @@ final class LogRecovery {
   private void recoverOffsets() throws IOException {
     long first = state.segments.first().baseOffset();
     if (state.manifest.current().logStartOffset()
-        > Math.max(state.logEndOffset, options.logStartOffset())) {
+        > Math.max(state.logEndOffset(), options.logStartOffset())) {
       state.manifest.apply(
-          new LogEdit.SetStart(state.logEndOffset)); // as after an interrupted truncation
+          new LogEdit.SetStart(state.logEndOffset())); // as after an interrupted truncation
       state.manifest.commit();
     }
-    state.logStartOffset =
+    state.loadStartOffset(
         Math.max(
-            Math.max(options.logStartOffset(), first), state.manifest.current().logStartOffset());
-    long synced = options.cleanShutdown() ? state.logEndOffset : options.recoveryPoint();
-    state.flushes.startAt(Math.min(synced, state.logEndOffset));
-    if (!options.cleanShutdown() && state.logEndOffset < options.recoveryPoint()) {
+            Math.max(options.logStartOffset(), first), state.manifest.current().logStartOffset()));
+    long synced = options.cleanShutdown() ? state.logEndOffset() : options.recoveryPoint();
+    state.flushes.startAt(Math.min(synced, state.logEndOffset()));
+    if (!options.cleanShutdown() && state.logEndOffset() < options.recoveryPoint()) {
       LOG.warn(
           "{} ends at {}, but was synced up to {} before: files are missing or were replaced",
           state.id,
-          state.logEndOffset,
+          state.logEndOffset(),
           options.recoveryPoint());
     }
-    if (state.logStartOffset > state.logEndOffset) {
+    if (state.logStartOffset() > state.logEndOffset()) {
       LOG.warn(
           "{} ends at {}, below its log start offset {}; truncating it fully and starting there",
           state.id,
-          state.logEndOffset,
-          state.logStartOffset);
-      new Truncation(state).truncateFullyAndStartAt(state.logStartOffset);
+          state.logEndOffset(),
+          state.logStartOffset());
+      new Truncation(state).truncateFullyAndStartAt(state.logStartOffset());
       state.flushes.syncNow();
     }
   }
@@ -376,7 +375,7 @@ final class LogRecovery {
     LeaderEpochs loaded =
         files.hasEpochs() ? LeaderEpochs.parse(state.dir.readAll(FileNames.EPOCHS)) : null;
     if (loaded != null) {
-      state.epochs = loaded;
+      state.replaceEpochs(loaded);
     } else {
       if (files.hasEpochs()) {
         LOG.warn(
@@ -389,10 +388,10 @@ final class LogRecovery {
   }
 
   private void recordEpoch(BatchHeader batch) {
-    if (batch.leaderEpoch() > state.epochs.latest()) {
-      state.epochs.assign(batch.leaderEpoch(), batch.baseOffset());
+    if (batch.leaderEpoch() > state.epochs().latest()) {
+      state.epochs().assign(batch.leaderEpoch(), batch.baseOffset());
     } else if (batch.leaderEpoch() >= 0
-        && state.epochs.epochForOffset(batch.baseOffset()) != batch.leaderEpoch()) {
+        && state.epochs().epochForOffset(batch.baseOffset()) != batch.leaderEpoch()) {
       epochsContradictBatches = true;
     }
   }
@@ -404,19 +403,19 @@ final class LogRecovery {
    */
   private boolean epochsStartTooLate() throws IOException {
     long first =
-        state.epochs.starts().isEmpty()
+        state.epochs().starts().isEmpty()
             ? Long.MAX_VALUE
-            : state.epochs.starts().get(0).startOffset();
-    if (first <= state.logStartOffset || state.logEndOffset <= state.logStartOffset) {
+            : state.epochs().starts().get(0).startOffset();
+    if (first <= state.logStartOffset() || state.logEndOffset() <= state.logStartOffset()) {
       return false;
     }
-    int startIndex = Math.max(0, state.segments.floor(state.logStartOffset));
+    int startIndex = Math.max(0, state.segments.floor(state.logStartOffset()));
     BatchScanner scanner = state.segments.get(startIndex).uncheckedScan(0);
     while (scanner.next()) {
       BatchHeader batch = scanner.header();
-      if (batch.lastOffset() >= state.logStartOffset) {
+      if (batch.lastOffset() >= state.logStartOffset()) {
         return batch.leaderEpoch() >= 0
-            && Math.max(batch.baseOffset(), state.logStartOffset) < first;
+            && Math.max(batch.baseOffset(), state.logStartOffset()) < first;
       }
     }
     return false;
@@ -433,10 +432,10 @@ final class LogRecovery {
         }
       }
       rebuilt.markChanged();
-      state.epochs = rebuilt;
+      state.replaceEpochs(rebuilt);
     }
-    state.epochs.truncateFromEnd(state.logEndOffset);
-    state.epochs.truncateFromStart(state.logStartOffset);
+    state.epochs().truncateFromEnd(state.logEndOffset());
+    state.epochs().truncateFromStart(state.logStartOffset());
     if (!options.cleanShutdown() && files.hasEpochs()) {
       // The previous process may not have synced the file or its name.
       state.unsynced.markWritten(FileNames.EPOCHS);
@@ -445,8 +444,8 @@ final class LogRecovery {
   }
 
   private void recoverProducers() throws IOException {
-    state.snapshots.deleteAbove(state.logEndOffset);
-    new ProducerReplay(state, true).at(options).run(state.logEndOffset);
+    state.snapshots.deleteAbove(state.logEndOffset());
+    new ProducerReplay(state, true).at(options).run(state.logEndOffset());
     state.snapshots.deleteStray(state.segments);
   }
 

@@ -5,7 +5,6 @@ import dev.tidemark.env.Directory;
 import dev.tidemark.log.common.CorruptLogException;
 import dev.tidemark.log.common.LogConfig;
 import dev.tidemark.log.common.LogId;
-import dev.tidemark.log.epoch.LeaderEpochs;
 import dev.tidemark.log.producer.ProducerSnapshot;
 import dev.tidemark.log.producer.ProducerWindow;
 import dev.tidemark.log.segment.Segment;
@@ -33,11 +32,9 @@ final class LogResumption {
     LogState state = new LogState(id, dir, config, clock);
     long nowMs = clock.wallMs();
     for (SegmentSummary segment : summary.segments) {
-      state.segments.add(Segment.resumed(state.dir, segment, nowMs));
+      state.loadSegment(Segment.resumed(state.dir, segment, nowMs));
     }
-    state.logStartOffset = summary.logStartOffset;
-    state.logEndOffset = summary.logEndOffset;
-    state.epochs = LeaderEpochs.of(summary.epochs);
+    state.transitionToResumed(summary, cleanShutdown);
     for (long snapshot : summary.snapshots) {
       state.snapshots.register(snapshot);
     }
@@ -48,7 +45,6 @@ final class LogResumption {
       state.flushes.startAt(summary.syncedEndOffset, summary.recoveryPoint);
       markUnsynced(state, summary);
     }
-    state.changed = !cleanShutdown;
     return state;
   }
 
@@ -63,7 +59,7 @@ final class LogResumption {
           "The checkpointed producer state of " + state.id + " is damaged");
     }
     windows.forEach(state.producers::restore);
-    state.producers.expire(state.clock.expiryMs(), state.config.producerIdExpirationMs());
+    state.producers.expire(state.clock.expiryMs(), state.config().producerIdExpirationMs());
   }
 
   /**
@@ -78,7 +74,7 @@ final class LogResumption {
       if (state.segments.endOffset(i, summary.logEndOffset) > synced) {
         state.segments.get(i).markDirty();
         state.unsynced.markNamesChanged();
-        state.epochs.markChanged();
+        state.epochs().markChanged();
         if (isRolled) {
           state.segments.get(i).markSealed();
           state.flushes.onSealed();

@@ -8,6 +8,7 @@ import dev.tidemark.log.segment.Segment;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,14 +67,14 @@ public final class LogRetention {
 
   /** Whether the oldest segment has records at or above the offset. */
   public boolean oldestEndsAbove(long offset) {
-    return state.segments.endOffset(0, state.logEndOffset) > offset;
+    return state.segments.endOffset(0, state.logEndOffset()) > offset;
   }
 
   /** Whether the oldest segment is past retention, and only its uncommitted records keep it. */
   public boolean retentionAwaitsCommit(long highWatermark) throws IOException {
     log.activity().touch();
     return status.allowsRetention()
-        && state.logStartOffset < highWatermark
+        && state.logStartOffset() < highWatermark
         && oldestEndsAbove(highWatermark)
         && isOldestExpired(state.segments.sizeInBytes());
   }
@@ -88,15 +89,15 @@ public final class LogRetention {
     log.activity().touch();
     if (newStart > highWatermark || newStart < 0) {
       throw new LogOffsetOutOfRangeException(
-          state.id, newStart, state.logStartOffset, highWatermark);
+          state.id, newStart, state.logStartOffset(), highWatermark);
     }
-    if (newStart <= state.logStartOffset) {
+    if (newStart <= state.logStartOffset()) {
       return;
     }
     status.change(
         "advancing the log start offset",
         () -> {
-          maybeIncrementLogStartOffset(newStart);
+          state.incrementStartOffset(newStart);
           state.writeEpochs();
           return true;
         });
@@ -126,18 +127,11 @@ public final class LogRetention {
     long bytes = state.segments.sizeInBytes();
     try {
       while (isDeletable(bytes, highWatermark, byPolicy) && ensureSuccessor(diskFull)) {
-        Segment oldest = state.segments.first();
-        bytes -= oldest.size();
-        state.isRetentionInterrupted = true;
-        state.segments.removeFirst();
-        deleted.add(oldest);
-        state.onDropped(oldest);
-        String unused = state.snapshots.remove(oldest.baseOffset());
-        maybeIncrementLogStartOffset(state.segments.first().baseOffset());
-        state.isRetentionInterrupted = false;
+        bytes -= state.segments.first().size();
+        deleted.add(state.dropFirstSegment());
       }
     } finally {
-      if (!deleted.isEmpty() && !state.isRetentionInterrupted) {
+      if (!deleted.isEmpty() && !state.isDeletingSegments()) {
         removeFiles(deleted, diskFull);
       }
     }
@@ -145,12 +139,16 @@ public final class LogRetention {
   }
 
   private void removeFiles(List<Segment> deleted, boolean diskFull) throws IOException {
-    state.isRetentionInterrupted = true;
-    IOException failure = diskFull && !state.hasDeletedUnsyncedEpoch() ? null : saveEpochs();
-    renameFiles(deleted);
-    state.isRetentionInterrupted = false;
-    if (failure != null && !diskFull) {
-      throw failure;
+    Optional<IOException> failure =
+        state.deleteSegmentFiles(
+            () -> {
+              IOException unsaved =
+                  diskFull && !state.hasDeletedUnsyncedEpoch() ? null : saveEpochs();
+              renameFiles(deleted);
+              return Optional.ofNullable(unsaved);
+            });
+    if (failure.isPresent() && !diskFull) {
+      throw failure.get();
     }
   }
 
@@ -160,7 +158,7 @@ public final class LogRetention {
    */
   private @Nullable IOException saveEpochs() throws IOException {
     if (state.hasDeletedUnsyncedEpoch()) {
-      state.epochs.markChanged(); // an earlier write of the file may have failed
+      state.epochs().markChanged(); // an earlier write of the file may have failed
     }
     try {
       state.writeEpochs();
@@ -182,12 +180,12 @@ public final class LogRetention {
       return true;
     }
     if (diskFull) {
-      state.snapshots.take(state.logEndOffset, state.producers);
-      state.startSegment(state.logEndOffset);
-    } else if (state.background == null) {
-      state.roll(state.logEndOffset);
+      state.snapshots.take(state.logEndOffset(), state.producers);
+      state.startSegment(state.logEndOffset());
+    } else if (state.background() == null) {
+      state.roll(state.logEndOffset());
     } else {
-      state.background.startRoll(state.logEndOffset);
+      state.background().startRoll(state.logEndOffset());
       return false;
     }
     return true;
@@ -208,7 +206,7 @@ public final class LogRetention {
 
   private boolean isDeletable(long bytes, long highWatermark, boolean byPolicy) throws IOException {
     Segment oldest = state.segments.first();
-    long endOffset = state.segments.endOffset(0, state.logEndOffset);
+    long endOffset = state.segments.endOffset(0, state.logEndOffset());
     if (endOffset > highWatermark || isLogEmpty(oldest)) {
       return false;
     }
@@ -217,15 +215,15 @@ public final class LogRetention {
 
   private boolean isOldestExpired(long bytes) throws IOException {
     Segment oldest = state.segments.first();
-    return appliesPolicy() && (isTooOld(oldest, state.config.retentionMs()) || isTooLarge(bytes));
+    return appliesPolicy() && (isTooOld(oldest, state.config().retentionMs()) || isTooLarge(bytes));
   }
 
   private boolean appliesPolicy() {
-    return state.config.delete() && !state.config.isRestoring();
+    return state.config().delete() && !state.config().isRestoring();
   }
 
   private boolean isTooLarge(long bytes) {
-    long maxBytes = state.config.retentionBytes();
+    long maxBytes = state.config().retentionBytes();
     return maxBytes >= 0 && bytes - state.segments.first().size() >= maxBytes;
   }
 
@@ -239,7 +237,7 @@ public final class LogRetention {
         || (byPolicy && isOldestExpired(state.segments.sizeInBytes()))) {
       return Due.YES;
     }
-    long retentionMs = state.config.retentionMs();
+    long retentionMs = state.config().retentionMs();
     if (!byPolicy || !appliesPolicy() || retentionMs < 0) {
       return Due.NO;
     }
@@ -259,7 +257,7 @@ public final class LogRetention {
 
   /** Whether the oldest segment is entirely below the log start offset, as after DeleteRecords. */
   private boolean isBelowLogStart() {
-    return state.segments.endOffset(0, state.logEndOffset) <= state.logStartOffset;
+    return state.segments.endOffset(0, state.logEndOffset()) <= state.logStartOffset();
   }
 
   /**
@@ -267,7 +265,7 @@ public final class LogRetention {
    * {@code MAX_VALUE} for never.
    */
   long dueMs(boolean mayReadFiles) throws IOException {
-    LogConfig config = state.config;
+    LogConfig config = state.config();
     Segment oldest = state.segments.first();
     if (isLogEmpty(oldest)) {
       return Long.MAX_VALUE;
@@ -293,14 +291,5 @@ public final class LogRetention {
 
   private boolean isTooOld(Segment segment, long retentionMs) throws IOException {
     return retentionMs >= 0 && state.clock.expiryMs() - segment.largestTimestampMs() > retentionMs;
-  }
-
-  private void maybeIncrementLogStartOffset(long offset) {
-    if (offset > state.logStartOffset) {
-      state.logStartOffset = offset;
-      state.changed = true;
-      state.epochs.truncateFromStart(offset);
-      state.producers.logStartMovedTo(offset);
-    }
   }
 }

@@ -19,12 +19,12 @@ public final class LogRolls {
 
   /** Whether a roll is in progress in the background. */
   public boolean isRolling() {
-    return state.background != null && state.background.isRolling();
+    return state.background() != null && state.background().isRolling();
   }
 
   /** Runs {@code action} in a later event, once the roll in progress has succeeded or failed. */
   public void afterRoll(Runnable action) {
-    requireNonNull(state.background).afterRoll(action);
+    requireNonNull(state.background()).afterRoll(action);
   }
 
   /**
@@ -33,8 +33,8 @@ public final class LogRolls {
    * true and runs {@code action} {@linkplain #afterRoll after the roll}.
    */
   public boolean awaitRoll(Runnable action) {
-    if (state.background != null) {
-      state.background.rollIfOverfilled();
+    if (state.background() != null) {
+      state.background().rollIfOverfilled();
     }
     if (isRolling()) {
       afterRoll(action);
@@ -44,8 +44,8 @@ public final class LogRolls {
 
   /** Completes any roll in progress, which may block. Call before another thread gets the log. */
   public void finishRoll() {
-    if (state.background != null) {
-      state.background.finishRoll();
+    if (state.background() != null) {
+      state.background().finishRoll();
     }
   }
 
@@ -56,8 +56,8 @@ public final class LogRolls {
    * @param later runs the callbacks that wait for the roll, in a later event
    */
   public void abandonRoll(Consumer<Runnable> later) {
-    if (state.background != null) {
-      state.background.abandonRoll(later);
+    if (state.background() != null) {
+      state.background().abandonRoll(later);
     }
   }
 
@@ -69,7 +69,7 @@ public final class LogRolls {
       status.change(
           "roll",
           () -> {
-            state.roll(state.logEndOffset);
+            state.roll(state.logEndOffset());
             return true;
           });
     }

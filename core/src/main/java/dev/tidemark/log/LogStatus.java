@@ -197,7 +197,7 @@ public final class LogStatus {
 
   /** Whether the failure interrupted a truncation, which reopening may then undo. */
   public boolean hasFailedInTruncation() {
-    BackgroundFiles background = log.state().background;
+    BackgroundFiles background = log.state().background();
     return failedInTruncation || (background != null && background.hasInterruptedTruncation());
   }
 

@@ -82,10 +82,10 @@ public final class LogSummary {
     return new LogSummary(
         state.flushes.recoveryPoint(),
         state.flushes.syncedEndOffset(),
-        state.logStartOffset,
-        state.logEndOffset,
+        state.logStartOffset(),
+        state.logEndOffset(),
         segments,
-        state.epochs.startsBelow(state.logEndOffset),
+        state.epochs().startsBelow(state.logEndOffset()),
         state.snapshots.offsets(),
         state.producers.isEmpty() ? NO_BYTES : ProducerSnapshot.toFile(state.producers));
   }

@@ -34,7 +34,7 @@ public final class LogSyncs {
 
   /** Whether flush.messages or flush.ms requires a flush, or a rolled segment is not synced. */
   public boolean needsFlush() {
-    return state.flushes.isDue(state.config, state.clock.monotonicMs());
+    return state.flushes.isDue(state.config(), state.clock.monotonicMs());
   }
 
   /** Whether a flush is in progress, in which case starting another seldom helps. */

@@ -22,7 +22,7 @@ public final class LogTruncation {
    * checkpointed recovery point to the {@linkplain #lowestEndDuringTruncation new end}.
    */
   public void truncateTo(long offset) throws IOException {
-    boolean removesRecords = offset < state.logEndOffset;
+    boolean removesRecords = offset < state.logEndOffset();
     if (removesRecords) {
       log.rolls().finishRoll();
     }
@@ -72,7 +72,7 @@ public final class LogTruncation {
   private void runTruncation(long lowestEndOffset, LogFlush.TruncationStep step)
       throws IOException {
     log.activity().touch();
-    if (state.hasUnfinishedRoll) { // the unlisted segment would follow a gap
+    if (state.hasUnfinishedRoll()) { // the unlisted segment would follow a gap
       throw new IOException(
           state.id + " cannot be truncated until it is reopened: " + log.failure());
     }

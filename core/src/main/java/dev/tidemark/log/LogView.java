@@ -1,7 +1,5 @@
 package dev.tidemark.log;
 
-import dev.tidemark.env.Directory;
-import dev.tidemark.log.epoch.LeaderEpochs;
 import dev.tidemark.log.file.ReadOnlyDirectory;
 import dev.tidemark.shard.Failures;
 import java.io.IOException;
@@ -30,19 +28,7 @@ final class LogView {
   LogView(LogState original) {
     this.original = original;
     this.segmentRemovals = original.segments.removals();
-    Directory directory = new ReadOnlyDirectory(original.dir);
-    copy = new LogState(original.id, directory, original.config, original.clock, original.manifest);
-    copy.logStartOffset = original.logStartOffset;
-    copy.logEndOffset = original.logEndOffset;
-    copy.truncations = original.truncations;
-    copy.txnIndexRebuilds = original.txnIndexRebuilds;
-    copy.epochs = LeaderEpochs.of(original.epochs.starts());
-    for (int i = 0; i < original.segments.count(); i++) {
-      copy.segments.add(original.segments.get(i).copyIn(directory));
-    }
-    for (long offset : original.snapshots.offsets()) {
-      copy.snapshots.register(offset);
-    }
+    this.copy = original.viewIn(new ReadOnlyDirectory(original.dir));
   }
 
   /**
@@ -72,16 +58,18 @@ final class LogView {
    * Also false if a read has met a damaged transaction index, which this reports to the log.
    */
   boolean isCurrent() {
-    long damaged = copy.lastDamagedTxnIndex;
-    if (damaged >= 0 && hasSameBatches() && original.txnIndexRebuilds == copy.txnIndexRebuilds) {
+    long damaged = copy.lastDamagedTxnIndex();
+    if (damaged >= 0
+        && hasSameBatches()
+        && original.txnIndexRebuilds() == copy.txnIndexRebuilds()) {
       original.onTxnIndexDamaged(original.segments.get(original.segments.floor(damaged)));
     }
-    return damaged < 0 && hasSameBatches() && original.logStartOffset == copy.logStartOffset;
+    return damaged < 0 && hasSameBatches() && original.logStartOffset() == copy.logStartOffset();
   }
 
   /** Call on the log's shard. Whether its files still have all batches of the view. */
   boolean hasSameBatches() {
-    return original.truncations == copy.truncations
+    return original.truncations() == copy.truncations()
         && original.segments.removals() == segmentRemovals;
   }
 }

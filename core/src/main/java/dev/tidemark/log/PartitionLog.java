@@ -46,7 +46,6 @@ public final class PartitionLog implements AutoCloseable {
 
   private PartitionLog(LogState state) {
     this.state = state;
-    state.restoredEndOffset = state.logEndOffset;
     this.status = new LogStatus(this);
     this.activity = new LogActivity(this, state, status);
   }
@@ -85,9 +84,10 @@ public final class PartitionLog implements AutoCloseable {
   /** Creates an empty log, which does no I/O until it is written to or {@code dir} is created. */
   public static PartitionLog empty(LogId id, NewLogDirectory dir, LogConfig config, Clock clock) {
     LogState state = new LogState(id, dir, config, clock);
-    state.segments.add(new Segment(state.dir, 0, 0, clock.wallMs()));
+    state.loadSegment(new Segment(state.dir, 0, 0, clock.wallMs()));
     state.unsynced.markWritten(FileNames.METADATA);
     state.manifest.startEmpty();
+    state.transitionToRecovered();
     return new PartitionLog(state);
   }
 
@@ -100,7 +100,7 @@ public final class PartitionLog implements AutoCloseable {
   }
 
   public LogConfig config() {
-    return state.config;
+    return state.config();
   }
 
   public LogEditor manifest() {
@@ -108,7 +108,7 @@ public final class PartitionLog implements AutoCloseable {
   }
 
   public void updateConfig(LogConfig config) {
-    state.config = config;
+    state.updateConfig(config);
     appender = null; // the appender caches rules derived from the config
     activity.touch();
   }
@@ -318,11 +318,11 @@ public final class PartitionLog implements AutoCloseable {
   }
 
   public long logStartOffset() {
-    return state.logStartOffset;
+    return state.logStartOffset();
   }
 
   public long logEndOffset() {
-    return state.logEndOffset;
+    return state.logEndOffset();
   }
 
   public long sizeInBytes() {
@@ -331,7 +331,7 @@ public final class PartitionLog implements AutoCloseable {
 
   /** The log end offset when the log was last opened or truncated. */
   public long restoredEndOffset() {
-    return state.restoredEndOffset;
+    return state.restoredEndOffset();
   }
 
   LogReader reader() {
@@ -347,8 +347,10 @@ public final class PartitionLog implements AutoCloseable {
   /** Removes idle producers (producer.id.expiration.ms), and returns their number. */
   public int expireProducers() {
     int expired =
-        state.producers.expire(state.clock.expiryMs(), state.config.producerIdExpirationMs());
-    state.changed |= expired > 0;
+        state.producers.expire(state.clock.expiryMs(), state.config().producerIdExpirationMs());
+    if (expired > 0) {
+      state.markChanged();
+    }
     return expired;
   }
 
@@ -357,9 +359,9 @@ public final class PartitionLog implements AutoCloseable {
     long offset = state.producers.evictOldest(keep, idleSinceMs);
     if (offset >= 0 && !status.isClosedOrFailed()) {
       activity.touch();
-      state.changed = true;
+      state.markChanged();
       state.manifest.current();
-      state.edit(new LogEdit.Evict(offset, state.epochs.epochForOffset(offset)));
+      state.edit(new LogEdit.Evict(offset, state.epochs().epochForOffset(offset)));
     }
   }
 
@@ -383,8 +385,8 @@ public final class PartitionLog implements AutoCloseable {
   public void close(boolean clean) throws IOException {
     rolls().finishRoll();
     try {
-      if (state.background != null) {
-        state.background.discardAbandonedRoll();
+      if (state.background() != null) {
+        state.background().discardAbandonedRoll();
       }
     } finally {
       new LogClosing(state, status).close(clean);

@@ -150,7 +150,7 @@ public final class Prefetch {
   /** Whether compaction may have removed the rest of a segment, so that the read skips it. */
   private static boolean mayEndBelow(LogState state, int index, long offset) throws IOException {
     Segment segment = state.segments.get(index);
-    if (!state.config.compact()
+    if (!state.config().compact()
         || index == state.segments.count() - 1
         || state.positions().get(offset, segment.baseOffset()) >= 0) {
       return false;

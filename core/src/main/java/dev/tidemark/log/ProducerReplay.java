@@ -70,7 +70,7 @@ final class ProducerReplay {
   private long evictedOffset(long endOffset) throws IOException {
     ReplicaManifest.Evicted last = state.manifest.current().evicted();
     return last.offset() < endOffset
-            && state.epochs.epochForOffset(last.offset()) == last.leaderEpoch()
+            && state.epochs().epochForOffset(last.offset()) == last.leaderEpoch()
         ? last.offset()
         : -1;
   }
@@ -112,7 +112,7 @@ final class ProducerReplay {
       }
     }
     skipTo(endOffset);
-    state.producers.expire(state.clock.expiryMs(), state.config.producerIdExpirationMs());
+    state.producers.expire(state.clock.expiryMs(), state.config().producerIdExpirationMs());
   }
 
   /**
@@ -212,8 +212,8 @@ final class ProducerReplay {
    */
   private void skipTo(long offset) {
     if (replayedEndOffset < offset
-        && replayedEndOffset <= state.logStartOffset
-        && (state.config.compact()
+        && replayedEndOffset <= state.logStartOffset()
+        && (state.config().compact()
             || state.manifest.loaded().compaction().mark().compactedBelow() > 0)) {
       state.producers.forgetTransactions();
     }

@@ -40,27 +40,27 @@ public final class Scrubbing {
    * watermark, which may be unable to advance until damage above it is repaired.
    */
   public RangeScan plan(long startOffset, long endOffset, long highWatermark) {
-    long from = Math.max(startOffset, state.logStartOffset);
-    long committed = Math.min(highWatermark, state.logEndOffset);
+    long from = Math.max(startOffset, state.logStartOffset());
+    long committed = Math.min(highWatermark, state.logEndOffset());
     int index = Math.max(0, state.segments.floor(from));
     Segment segment = state.segments.get(index);
     return new RangeScan(
         new RangeScan.Origin(
             state.id,
             segment,
-            state.truncations,
-            state.txnIndexRebuilds,
+            state.truncations(),
+            state.txnIndexRebuilds(),
             committed,
-            state.logEndOffset),
-        new StoredBatchRules(LeaderEpochs.of(state.epochs.starts()), state.logStartOffset),
+            state.logEndOffset()),
+        new StoredBatchRules(LeaderEpochs.of(state.epochs().starts()), state.logStartOffset()),
         new SegmentView(
             state.dir,
             segment.baseOffset(),
-            state.segments.endOffset(index, state.logEndOffset),
+            state.segments.endOffset(index, state.logEndOffset()),
             segment.size(),
             segment.unwrittenIndexEntries()),
         from,
-        Math.min(endOffset, state.logEndOffset));
+        Math.min(endOffset, state.logEndOffset()));
   }
 
   /**
@@ -70,12 +70,12 @@ public final class Scrubbing {
     ReplicaManifest manifest = state.manifest.loaded();
     long logBytes = state.segments.sizeInBytes();
     for (int i = 0;
-        i < state.segments.count() && state.segments.get(i).baseOffset() < state.logStartOffset;
+        i < state.segments.count() && state.segments.get(i).baseOffset() < state.logStartOffset();
         i++) {
       logBytes -= state.segments.get(i).size();
     }
     return new BatchSource(
-        List.copyOf(state.epochs.starts()), manifest.compaction(), manifest.purged(), logBytes);
+        List.copyOf(state.epochs().starts()), manifest.compaction(), manifest.purged(), logBytes);
   }
 
   /** False if the scanned bytes may have been truncated, compacted or deleted since the plan. */
@@ -83,14 +83,14 @@ public final class Scrubbing {
   public boolean isCurrent(RangeScan scan) {
     int index = state.segments.floor(scan.segment.baseOffset());
     return status.isScannable()
-        && state.truncations == scan.origin.truncations()
+        && state.truncations() == scan.origin.truncations()
         && index >= 0
         && state.segments.get(index) == scan.origin.segment();
   }
 
   /** Starts to rebuild the segment's transaction index, if a current scan has found it wrong. */
   public void repairIndex(RangeScan scan) {
-    if (scan.isTxnIndexWrong() && state.txnIndexRebuilds == scan.origin.txnIndexRebuilds()) {
+    if (scan.isTxnIndexWrong() && state.txnIndexRebuilds() == scan.origin.txnIndexRebuilds()) {
       state.onTxnIndexDamaged(scan.origin.segment());
     }
   }

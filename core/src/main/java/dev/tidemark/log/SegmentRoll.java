@@ -42,7 +42,7 @@ final class SegmentRoll {
   /** Seals the active segment. */
   SegmentRoll(LogState state, long baseOffset) throws IOException {
     Segment active = state.segments.active();
-    state.changed = true;
+    state.markChanged();
     active.seal();
     this.state = state;
     this.dir = state.dir;
@@ -103,22 +103,19 @@ final class SegmentRoll {
 
   /** Makes the new segment active, after writing its files unless another thread has. */
   void finish() throws IOException {
-    state.hasUnfinishedRoll = true;
-    writeFiles();
-    state.hasUnfinishedRoll = false;
-    if (snapshot != null) {
-      state.snapshots.register(next.baseOffset());
-      state.unsynced.markWritten(ProducerSnapshots.name(next.baseOffset()));
-    }
-    state.onTxnIndexSealed(state.segments.active());
-    state.segments.add(next);
-    state.unsynced.markNamesChanged();
-    state.flushes.onSealed();
-    state.changed = true;
+    state.completeRoll(next, this::writeFilesAndListSnapshot);
     LOG.info(
         "[Log partition={}, dir={}] Rolled new log segment at offset {}",
         state.id,
         dir.path(),
         next.baseOffset());
+  }
+
+  private void writeFilesAndListSnapshot() throws IOException {
+    writeFiles();
+    if (snapshot != null) {
+      state.snapshots.register(next.baseOffset());
+      state.unsynced.markWritten(ProducerSnapshots.name(next.baseOffset()));
+    }
   }
 }

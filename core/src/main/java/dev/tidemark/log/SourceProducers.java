@@ -14,10 +14,10 @@ final class SourceProducers {
 
   /** Call before the producer state takes a batch. {@code previousEndOffset} is exclusive. */
   static void forgetBefore(BatchHeader batch, long previousEndOffset, LogState state) {
-    if (state.epochs.latest() < TopicLink.PROMOTION_EPOCHS) {
+    if (state.epochs().latest() < TopicLink.PROMOTION_EPOCHS) {
       return;
     }
-    if (state.epochs.hasPromotionIn(previousEndOffset, batch.lastOffset())) {
+    if (state.epochs().hasPromotionIn(previousEndOffset, batch.lastOffset())) {
       state.producers.forgetIdle();
     }
     if (batch.isControl() || batch.recordCount() == 0) {
@@ -26,8 +26,8 @@ final class SourceProducers {
     // The promoted leader has not aborted a transaction whose records it never had.
     ProducerWindow open = state.producers.oldestOpen();
     while (open != null
-        && state.epochs.epochForOffset(open.txnFirstOffset()) >= 0
-        && state.epochs.hasPromotionIn(open.txnFirstOffset() + 1, batch.lastOffset())) {
+        && state.epochs().epochForOffset(open.txnFirstOffset()) >= 0
+        && state.epochs().hasPromotionIn(open.txnFirstOffset() + 1, batch.lastOffset())) {
       state.producers.forget(open.producerId());
       open = state.producers.oldestOpen();
     }

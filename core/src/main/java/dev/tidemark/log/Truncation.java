@@ -41,13 +41,13 @@ final class Truncation {
 
   void truncateTo(long offset, @Nullable PreparedTruncation prepared) throws IOException {
     PreparedTruncation current = prepared != null && prepared.isCurrent() ? prepared : null;
-    if (offset >= state.logEndOffset) {
-      if (!state.epochs.startsBelow(offset).equals(state.epochs.starts())) {
+    if (offset >= state.logEndOffset()) {
+      if (!state.epochs().startsBelow(offset).equals(state.epochs().starts())) {
         Probe.TRUNCATION_OF_EPOCHS_ALONE.reached();
       }
       // A conflicting epoch must be removed even if no record is, or the follower would diverge
       // forever.
-      state.epochs.truncateFromEnd(offset);
+      state.epochs().truncateFromEnd(offset);
       state.writeEpochs();
       return;
     }
@@ -61,7 +61,7 @@ final class Truncation {
     SegmentBoundary boundary = boundary(last, offset);
     long end = boundary.endOffset();
     if (wouldUndoDeletion(offset, end)) {
-      truncateFullyAndStartAt(Math.min(state.logStartOffset, offset));
+      truncateFullyAndStartAt(Math.min(state.logStartOffset(), offset));
       return;
     }
     TimeIndex.Entry maxTimestamp = current == null ? null : current.maxTimestampAt(end);
@@ -78,7 +78,7 @@ final class Truncation {
       Probe.TRUNCATION_DROPS_A_SEGMENT.reached();
     }
     truncateSegment(last, boundary, maxTimestamp, dropped);
-    setLogEndOffset(end);
+    state.truncateTo(end);
     renames.start();
     lowerRecordedStart();
     restoreProducers(end, current);
@@ -100,7 +100,7 @@ final class Truncation {
 
   /** See {@link LogTruncation#lowestEndDuringTruncation}. */
   long lowestEndOffset(long offset) throws IOException {
-    if (offset >= state.logEndOffset) {
+    if (offset >= state.logEndOffset()) {
       return offset;
     }
     if (offset < state.segments.first().baseOffset()) {
@@ -112,7 +112,7 @@ final class Truncation {
 
   /** Whether ending with a whole batch would lower the log start offset more than was asked. */
   private boolean wouldUndoDeletion(long offset, long endOffset) {
-    return endOffset < Math.min(state.logStartOffset, offset);
+    return endOffset < Math.min(state.logStartOffset(), offset);
   }
 
   /**
@@ -158,9 +158,9 @@ final class Truncation {
 
   /** Lets an empty log take a batch that begins below its start offset. Changes only file names. */
   void rebase(long baseOffset) throws IOException {
-    long startOffset = state.logStartOffset;
+    long startOffset = state.logStartOffset();
     restartAt(baseOffset);
-    state.logStartOffset = startOffset;
+    state.startInsideFirstBatch(startOffset);
   }
 
   private void restartAt(long offset) throws IOException {
@@ -183,28 +183,13 @@ final class Truncation {
       var none = new TimeIndex.Entry(TimeIndex.NO_TIMESTAMP, offset);
       truncateSegment(last, new SegmentBoundary(0, offset), none, dropped);
     }
-    state.producers.clear();
-    state.epochs.clear();
-    state.logStartOffset = offset;
-    setLogEndOffset(offset);
+    state.restartAt(offset);
     renames.start();
   }
 
-  private void setLogEndOffset(long offset) {
-    state.logEndOffset = offset;
-    state.truncations++;
-    state.restoredEndOffset = offset;
-    state.changed = true;
-    state.logStartOffset = Math.min(state.logStartOffset, offset);
-    state.epochs.truncateFromEnd(offset);
-    state.clearPositionCache();
-    state.flushes.onTruncated(offset);
-    state.unsynced.markNamesChanged();
-  }
-
   private void lowerRecordedStart() throws IOException {
-    if (state.manifest.current().logStartOffset() > state.logStartOffset) {
-      state.manifest.apply(new LogEdit.SetStart(state.logStartOffset));
+    if (state.manifest.current().logStartOffset() > state.logStartOffset()) {
+      state.manifest.apply(new LogEdit.SetStart(state.logStartOffset()));
       state.flushes.truncateInNextFlush(state.manifest::commit);
     }
   }
@@ -221,15 +206,13 @@ final class Truncation {
     }
 
     void dropLast() throws IOException {
-      Segment last = state.segments.active();
-      state.segments.removeLast();
-      state.onDropped(last);
+      Segment last = state.dropLastSegment();
       segments.add(last);
       if (state.segments.count() > 0) {
         // The segment that is now the last, even if only until a crash, may have offset gaps. They
         // outlast a change of the cleanup policy.
         long baseOffset = state.segments.active().baseOffset();
-        if (state.config.compact()
+        if (state.config().compact()
             || !state.manifest.current().compaction().equals(CompactionState.NONE)) {
           steps.add(dir -> SegmentMarkers.create(dir, SegmentMarkers.SPARSE, baseOffset));
         }
@@ -243,8 +226,8 @@ final class Truncation {
     }
 
     void start() throws IOException {
-      if (state.epochs.takeChanged()) {
-        byte[] epochs = state.epochs.toFile();
+      if (state.epochs().takeChanged()) {
+        byte[] epochs = state.epochs().toFile();
         steps.add(dir -> new UnsyncedFiles(dir).replace(FileNames.EPOCHS, epochs));
         state.unsynced.markWritten(FileNames.EPOCHS);
       }

@@ -107,7 +107,7 @@ final class TxnIndexRepair {
 
     Rebuild(int index) {
       segment = state.segments.get(index);
-      endOffset = state.segments.endOffset(index, state.logEndOffset);
+      endOffset = state.segments.endOffset(index, state.logEndOffset());
       name = FileNames.of(segment.baseOffset(), FileNames.TXN_INDEX);
       temporary = name + FileNames.TEMPORARY;
     }
@@ -150,10 +150,8 @@ final class TxnIndexRepair {
             TxnIndexChecksum.update(dir, segment.baseOffset(), sums.whole());
           });
       segment.txnIndex().onReplaced(sums);
-      state.txnIndexRebuilds++;
       state.unsynced.markWritten(name);
-      state.onTxnIndexSealed(segment);
-      state.unsynced.markNamesChanged();
+      state.onTxnIndexRebuilt(segment);
     }
 
     void discard() {

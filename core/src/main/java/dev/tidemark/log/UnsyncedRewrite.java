@@ -59,12 +59,12 @@ final class UnsyncedRewrite {
   static void run(LogState state, long syncedByReplay) throws IOException {
     long synced = Math.max(state.flushes.syncedEndOffset(), syncedByReplay);
     ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
-    if (synced == 0 && state.logEndOffset > 0) {
+    if (synced == 0 && state.logEndOffset() > 0) {
       rewriteTopicId(state.dir, chunk);
     }
     for (int i = 0; i < state.segments.count(); i++) {
       Segment segment = state.segments.get(i);
-      if (segment.exists() && state.segments.endOffset(i, state.logEndOffset) > synced) {
+      if (segment.exists() && state.segments.endOffset(i, state.logEndOffset()) > synced) {
         int from = segment.baseOffset() >= synced ? 0 : segment.positionOf(synced);
         rewrite(segment.file(), from, chunk);
         segment.markDirty();

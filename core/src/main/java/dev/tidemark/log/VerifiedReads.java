@@ -41,7 +41,7 @@ public final class VerifiedReads {
   }
 
   private static StoredBatchRules rulesOf(PartitionLog log) {
-    return new StoredBatchRules(log.state().epochs, log.logStartOffset());
+    return new StoredBatchRules(log.state().epochs(), log.logStartOffset());
   }
 
   private static void require(PartitionLog log, LogRead read, @Nullable String fault)

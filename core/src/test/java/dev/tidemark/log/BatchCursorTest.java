@@ -41,7 +41,7 @@ class BatchCursorTest {
 
   private long scan() throws IOException {
     BatchCursor cursor =
-        segment.cursor(0).below(BATCHES).withEpochs(new StoredBatchRules(log.state().epochs, 0));
+        segment.cursor(0).below(BATCHES).withEpochs(new StoredBatchRules(log.state().epochs(), 0));
     while (cursor.next()) {
       cursor.requireCrc();
     }

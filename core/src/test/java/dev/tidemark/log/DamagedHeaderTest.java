@@ -189,7 +189,7 @@ class DamagedHeaderTest {
     PartitionLog log = recover(0);
     log.appendReplicated(fixture.replicated(10, 5, "after a gap"));
     log.truncation().truncateTo(8);
-    log.state().logEndOffset = 8; // as in the checkpoint of an earlier release
+    log = LogFixture.resumeWithEndOffset(log, 8);
     log.rolls().roll();
     log.appendReplicated(fixture.replicated(8, 6, "next"));
     log.syncs().flushAndWait();

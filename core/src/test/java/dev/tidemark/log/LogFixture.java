@@ -48,6 +48,20 @@ final class LogFixture {
     return open(new LogOpenOptions(true, log.logEndOffset(), log.logStartOffset()));
   }
 
+  /**
+   * Resumes the log with an end offset inside a gap, as in the checkpoint of an earlier release.
+   */
+  static PartitionLog resumeWithEndOffset(PartitionLog log, long endOffset) throws IOException {
+    log.close();
+    LogState closed = log.state();
+    LogSummary summary = LogSummary.of(closed);
+    ByteBuffer stored = ByteBuffer.allocate(summary.sizeInBytes());
+    summary.write(stored);
+    stored.flip().putLong(3 * Long.BYTES, endOffset);
+    return PartitionLog.resume(
+        log.id(), closed.dir.dir, log.config(), LogSummary.read(stored), true, closed.clock);
+  }
+
   AppendResult append(PartitionLog log, int epoch, String... values)
       throws AppendRejectedException, IOException {
     return log.append(Batches.plain(clock.wallMs(), values), epoch, AppendOrigin.CLIENT);

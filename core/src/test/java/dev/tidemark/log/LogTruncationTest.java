@@ -335,7 +335,7 @@ class LogTruncationTest {
     log.appendReplicated(fixture.replicated(0, 1, "a"));
     log.appendReplicated(fixture.replicated(10, 1, "b"));
     log.truncation().truncateTo(5);
-    log.state().logEndOffset = 5; // as in the checkpoint of an earlier release
+    log = LogFixture.resumeWithEndOffset(log, 5);
     log.rolls().roll();
     log.appendReplicated(fixture.replicated(5, 2, "c"));
 

@@ -65,7 +65,7 @@ class SegmentEndPatchTest {
   void aSegmentBeforeAMarkedGapIsPatched() throws Exception {
     PartitionLog log = logWith(0, 1, 5);
     log.truncation().truncateTo(4);
-    log.state().logEndOffset = 4; // as in the checkpoint of an earlier release
+    log = LogFixture.resumeWithEndOffset(log, 4);
     log.rolls().roll();
 
     assertThat(patch(log, 4, 1)).isTrue();
