@@ -25,14 +25,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class LogAppender {
   private final LogState state;
-  private final Truncation truncation;
   private final BatchValidator validator = new BatchValidator();
   private final BatchHeader header = new BatchHeader();
   private @Nullable BatchRules rules;
 
-  LogAppender(LogState state, Truncation truncation) {
+  LogAppender(LogState state) {
     this.state = state;
-    this.truncation = truncation;
   }
 
   AppendResult append(ByteBuffer records, int leaderEpoch, AppendOrigin origin)
@@ -209,7 +207,7 @@ final class LogAppender {
       if (base < 0) {
         base = header.baseOffset();
         if (base < state.logEndOffset()) {
-          truncation.rebase(base);
+          LogTruncation.rebase(state, base);
         }
       }
       if (runBase < 0) {

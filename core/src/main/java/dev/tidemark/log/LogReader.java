@@ -22,11 +22,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * The read path of a log: finds batches by offset, records by timestamp, and aborted transactions.
  */
-final class LogReader {
+public final class LogReader {
   private final LogState state;
 
+  /** Is notified if a lookup by offset fails. Null if the caller handles that, as for a view. */
+  private final @Nullable LogStatus status;
+
   LogReader(LogState state) {
+    this(state, null);
+  }
+
+  LogReader(LogState state, @Nullable LogStatus status) {
     this.state = state;
+    this.status = status;
   }
 
   LogRead read(long startOffset, int maxBytes, boolean atLeastOneBatch, long endOffsetExclusive)
@@ -98,10 +106,35 @@ final class LogReader {
   }
 
   /**
+   * Throws if the first batch of a read at {@code startOffset} has a damaged base offset. Call
+   * before reading for a client that cannot detect such damage itself.
+   */
+  public void checkBaseOffset(long startOffset) throws IOException {
+    try {
+      checkCachedPosition(startOffset);
+    } catch (IOException e) {
+      throw readFailed(e);
+    }
+  }
+
+  /** The size of the batches between two batch boundaries, not counting deleted ones. */
+  public long bytesBetween(long startOffset, long endOffsetExclusive) throws IOException {
+    try {
+      return bytesBelow(endOffsetExclusive) - bytesBelow(startOffset);
+    } catch (IOException e) {
+      throw readFailed(e);
+    }
+  }
+
+  private IOException readFailed(IOException cause) {
+    return status == null ? cause : status.readFailed(cause);
+  }
+
+  /**
    * Checks the base offset of the batch at a cached position. An index lookup compares a batch's
    * base offset with those of its neighbors, but a hit in the position cache skips that check.
    */
-  void checkBaseOffset(long offset) throws IOException {
+  private void checkCachedPosition(long offset) throws IOException {
     if (offset < state.logStartOffset() || offset >= state.logEndOffset()) {
       return;
     }
@@ -115,7 +148,7 @@ final class LogReader {
     }
   }
 
-  long bytesBelow(long offset) throws IOException {
+  private long bytesBelow(long offset) throws IOException {
     if (offset >= state.logEndOffset()) {
       return state.segments.sizeInBytes();
     }
@@ -127,7 +160,8 @@ final class LogReader {
     return bytes;
   }
 
-  @Nullable TimestampedOffset offsetForTimestamp(long timestampMs, long endOffsetExclusive)
+  /** The first record below the end offset with at least this timestamp, or null. */
+  public @Nullable TimestampedOffset offsetForTimestamp(long timestampMs, long endOffsetExclusive)
       throws IOException {
     for (int i = 0; i < state.segments.count(); i++) {
       Segment segment = state.segments.get(i);
@@ -177,7 +211,8 @@ final class LogReader {
         : new TimestampedOffset(found.timestampMs(), found.offset(), batch.leaderEpoch());
   }
 
-  @Nullable TimestampedOffset maxTimestamp(long endOffsetExclusive) throws IOException {
+  /** The first record with the largest timestamp below the end offset (KIP-734), or null. */
+  public @Nullable TimestampedOffset maxTimestamp(long endOffsetExclusive) throws IOException {
     TimestampedOffset found = maxTimestamp(endOffsetExclusive, true);
     // Retries with a scan, since a segment's max timestamp may come from a batch that compaction
     // has emptied.

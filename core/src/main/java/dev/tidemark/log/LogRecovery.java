@@ -366,7 +366,7 @@ final class LogRecovery {
           state.id,
           state.logEndOffset(),
           state.logStartOffset());
-      new Truncation(state).truncateFullyAndStartAt(state.logStartOffset());
+      LogTruncation.truncateFully(state, state.logStartOffset());
       state.flushes.syncNow();
     }
   }

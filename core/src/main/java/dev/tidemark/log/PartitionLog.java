@@ -140,8 +140,10 @@ public final class PartitionLog implements AutoCloseable {
     return new LogTruncation(this);
   }
 
-  public LogLookups lookups() {
-    return new LogLookups(this);
+  /** Searches by offset or timestamp. Throws if the log is closed, so do not keep the result. */
+  public LogReader lookups() throws IOException {
+    requireOpen();
+    return new LogReader(state, status);
   }
 
   public LogFiles files() {
@@ -224,7 +226,7 @@ public final class PartitionLog implements AutoCloseable {
 
   private LogAppender appender() {
     if (appender == null) {
-      appender = new LogAppender(state, new Truncation(state));
+      appender = new LogAppender(state);
     }
     return appender;
   }
@@ -334,7 +336,7 @@ public final class PartitionLog implements AutoCloseable {
     return state.restoredEndOffset();
   }
 
-  LogReader reader() {
+  private LogReader reader() {
     return new LogReader(state);
   }
 

@@ -33,7 +33,7 @@ public final class PreparedTruncation {
 
   private Replayed replay(LogState state) throws IOException {
     Segment segment = state.segments.get(Math.max(0, state.segments.floor(offset)));
-    SegmentBoundary end = Truncation.boundary(segment, offset);
+    SegmentBoundary end = LogTruncation.boundary(segment, offset);
     long endOffset = Math.min(offset, end.endOffset());
     new ProducerReplay(state, false).run(endOffset);
     return new Replayed(

@@ -18,8 +18,8 @@ public final class TimestampSearch {
   private TimestampSearch() {}
 
   /**
-   * Searches as {@link LogLookups#offsetForTimestamp} does, or for {@code MAX_TIMESTAMP} as {@link
-   * LogLookups#maxTimestamp}. One callback runs, in a later event of the log's shard.
+   * Searches as {@link LogReader#offsetForTimestamp} does, or for {@code MAX_TIMESTAMP} as {@link
+   * LogReader#maxTimestamp}. One callback runs, in a later event of the log's shard.
    *
    * @param onOutdated runs if the read failed or records were removed meanwhile
    * @param onFailure receives any exception from the other two callbacks
