@@ -349,6 +349,7 @@ public final class SupportedConfigs {
     TransactionConfigs.ALL.forEach(SupportedConfigs::add);
     AuthorizerConfigs.ALL.forEach(SupportedConfigs::add);
     SaslConfigs.ALL.forEach(SupportedConfigs::add);
+    RemoteConfigs.ALL.forEach(SupportedConfigs::add);
   }
 
   private SupportedConfigs() {}

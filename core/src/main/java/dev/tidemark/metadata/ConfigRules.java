@@ -127,6 +127,7 @@ public final class ConfigRules {
       if (!config.getValue().equals(current.get(config.getKey()))) {
         MoveKeys.checkResource(name, config.getKey());
         BackupKeys.checkResource(name, config.getKey());
+        RemoteKeys.checkResource(name, config.getKey());
         checkBrokerKey(config.getKey(), config.getValue());
       }
     }

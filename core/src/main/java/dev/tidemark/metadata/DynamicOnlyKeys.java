@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The dynamic broker configs that {@link BrokerKeys} lacks. They are described only when set, and
- * only those of {@link HealingConfig} also work in server.properties.
+ * only those of {@link HealingConfig} and {@link RemoteKeys} also work in server.properties.
  */
 public final class DynamicOnlyKeys {
   private static final Map<String, ConfigKey> KEYS =
@@ -18,6 +18,7 @@ public final class DynamicOnlyKeys {
   static {
     KEYS.putAll(MoveKeys.KEYS);
     KEYS.putAll(BackupKeys.KEYS);
+    KEYS.putAll(RemoteKeys.KEYS);
   }
 
   private DynamicOnlyKeys() {}

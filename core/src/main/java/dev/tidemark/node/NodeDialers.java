@@ -1,6 +1,7 @@
 package dev.tidemark.node;
 
 import dev.tidemark.env.Dialer;
+import dev.tidemark.env.ObjectStores;
 import dev.tidemark.env.Shard;
 import dev.tidemark.link.LinkDialers;
 import java.util.List;
@@ -13,17 +14,27 @@ import java.util.List;
  * @param controller on shard 0, to the controller listener
  * @param quorum on the control shard, to the controller listener
  * @param links one for each data shard, to the sources of links
+ * @param stores reach the bucket of tiered storage
  * @param probe on the control shard; only checks whether a port is open, without a handshake
  */
 public record NodeDialers(
-    List<Dialer> brokers, Dialer controller, Dialer quorum, Dialer probe, List<LinkDialers> links) {
+    List<Dialer> brokers,
+    Dialer controller,
+    Dialer quorum,
+    Dialer probe,
+    List<LinkDialers> links,
+    ObjectStores stores) {
   /** Without access to other clusters. */
   public NodeDialers(List<Dialer> brokers, Dialer controller, Dialer quorum, Dialer probe) {
-    this(brokers, controller, quorum, probe, List.of());
+    this(brokers, controller, quorum, probe, List.of(), ObjectStores.NONE);
   }
 
   public NodeDialers withLinks(List<LinkDialers> toSources) {
-    return new NodeDialers(brokers, controller, quorum, probe, toSources);
+    return new NodeDialers(brokers, controller, quorum, probe, toSources, stores);
+  }
+
+  public NodeDialers withStores(ObjectStores toBuckets) {
+    return new NodeDialers(brokers, controller, quorum, probe, links, toBuckets);
   }
 
   LinkDialers linksOf(int index, Shard shard) {

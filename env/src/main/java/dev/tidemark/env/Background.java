@@ -16,6 +16,12 @@ public interface Background {
    */
   String GROUP_EVENTS = "group events";
 
+  /**
+   * The prefix of the queues whose tasks call an {@link ObjectStore}. They may block for as long as
+   * the store hangs, so they take no thread from other queues, and shutdown does not wait for them.
+   */
+  String REMOTE = "remote ";
+
   /** Runs {@code work} off the shard, then {@code reply} on it. */
   <T> void run(String queue, Work<T> work, Reply<T> reply);
 
