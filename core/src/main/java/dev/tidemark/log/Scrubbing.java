@@ -21,7 +21,7 @@ import java.util.List;
 
 /**
  * The part of scrubbing that runs on the log's shard. It reads no file and does not activate an
- * idle log. See docs/run/storage.md.
+ * idle log. See docs/internals/storage.md.
  */
 public final class Scrubbing {
   /** The background queue of scans, and of the syncs of patches. */

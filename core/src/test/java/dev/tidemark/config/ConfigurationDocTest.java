@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -16,35 +18,34 @@ import org.junit.jupiter.api.Test;
  */
 class ConfigurationDocTest {
   private static final Path DOC = Path.of("../docs/reference/configuration.md");
+  private static final Pattern ROW =
+      Pattern.compile("(?m)^\\| `([\\w.]+)` \\| [^|\\n]* \\| (.*) \\|$");
 
   @Test
   void the_documented_keys_are_those_that_take_effect() throws IOException {
-    check("<!-- from the code: begin -->\n", "<!-- from the code: end -->", brokerKeys());
+    check("Kafka keys", brokerKeys("Note", false));
+    check("Tidemark keys", brokerKeys("Meaning", true));
   }
 
   @Test
   void the_documented_topic_keys_are_those_that_take_effect() throws IOException {
-    check(
-        "<!-- topic keys from the code: begin -->\n",
-        "<!-- topic keys from the code: end -->",
-        topicKeys());
+    check("topic keys", topicKeys());
   }
 
   @Test
   void each_tidemark_key_is_documented() throws IOException {
-    String doc = Files.readString(DOC);
-    int start = doc.indexOf("## Tidemark keys");
-    String section = doc.substring(start, doc.indexOf("\n## ", start));
+    Map<String, String> notes = notes();
     assertThat(SupportedConfigs.all())
         .filteredOn(config -> config.name().startsWith("tidemark."))
         .isNotEmpty()
-        .allSatisfy(config -> assertThat(section).contains("| `" + config.name() + "` |"));
+        .allSatisfy(config -> assertThat(notes.get(config.name())).as(config.name()).isNotBlank());
   }
 
-  private static void check(String begin, String end, String expected) throws IOException {
+  private static void check(String block, String expected) throws IOException {
     String doc = Files.readString(DOC);
+    String begin = "<!-- " + block + " from the code: begin -->\n";
     int from = doc.indexOf(begin) + begin.length();
-    int to = doc.indexOf(end);
+    int to = doc.indexOf("<!-- " + block + " from the code: end -->");
     if (Boolean.getBoolean("tidemark.rewrite.docs")) {
       Files.writeString(DOC, doc.substring(0, from) + expected + doc.substring(to));
     } else {
@@ -52,31 +53,32 @@ class ConfigurationDocTest {
     }
   }
 
-  private static String brokerKeys() {
-    StringBuilder text = new StringBuilder("| Key | Default | Valid values |\n|---|---|---|\n");
-    for (ConfigDefinition<?> setting : SupportedConfigs.all()) {
-      text.append(
-          "| `%s` | %s | %s |\n"
-              .formatted(setting.name(), defaultOf(setting), validValues(setting)));
+  private static String brokerKeys(String noteTitle, boolean ofTidemark) throws IOException {
+    Map<String, String> notes = notes();
+    StringBuilder text =
+        new StringBuilder("| Key | Default | " + noteTitle + " |\n|---|---|---|\n");
+    for (ConfigDefinition<?> config : SupportedConfigs.all()) {
+      String name = config.name();
+      if (name.startsWith("tidemark.") == ofTidemark) {
+        text.append(
+            "| `%s` | %s | %s |\n"
+                .formatted(name, defaultOf(config), notes.getOrDefault(name, "")));
+      }
     }
     return text.toString();
   }
 
-  /** Shortens the wording of the error message for a table cell. */
-  private static String validValues(ConfigDefinition<?> setting) {
-    return setting
-        .expected()
-        .replaceFirst("^must be (an? )?", "")
-        .replaceFirst("whole number of (32|64) bits", "$1-bit integer")
-        .replace("whole number", "integer")
-        .replace(" of at least ", " >= ")
-        .replaceFirst(",? separated by commas,?", "");
+  /** The last column, which is written by hand. A key with two rows fails. */
+  private static Map<String, String> notes() throws IOException {
+    return ROW.matcher(Files.readString(DOC))
+        .results()
+        .collect(Collectors.toMap(row -> row.group(1), row -> row.group(2)));
   }
 
   private static String defaultOf(ConfigDefinition<?> setting) {
     if (setting.name().equals("min.insync.replicas")) {
       // The cluster's default in the metadata always overrides the static default.
-      return "see [Min ISR](#min-isr)";
+      return "2";
     }
     Object value = setting.defaultValue();
     if (value instanceof List<?> list) {

@@ -6,8 +6,7 @@ import java.util.Map;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * The reasons, listed in docs/reference/compatibility.md, why some of Kafka's APIs are not
- * supported.
+ * The reasons, listed in docs/internals/differences.md, why some of Kafka's APIs are not supported.
  */
 final class AbsentApis {
   private static final Map<String, List<ApiKeys>> REASONS = reasons();
@@ -34,7 +33,9 @@ final class AbsentApis {
 
   private static Map<String, List<ApiKeys>> reasons() {
     Map<String, List<ApiKeys>> all = new LinkedHashMap<>();
-    all.put("Controllers do not register", List.of(ApiKeys.UNREGISTER_CONTROLLER));
+    all.put(
+        "`quorum remove-voter` and `broker retire` take a controller out instead",
+        List.of(ApiKeys.UNREGISTER_CONTROLLER));
     all.put(
         "No client metrics plugin; Kafka also omits them without one",
         List.of(ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS, ApiKeys.PUSH_TELEMETRY));

@@ -17,11 +17,11 @@ import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that the API table in docs/reference/compatibility.md matches the advertised APIs. Pass
+ * Checks that the API table in docs/internals/differences.md matches the advertised APIs. Pass
  * {@code -Dsurefire.extra=-Dtidemark.rewrite.docs=true} to Maven to regenerate it.
  */
 class CompatibilityDocTest {
-  private static final Path DOC = Path.of("../docs/reference/compatibility.md");
+  private static final Path DOC = Path.of("../docs/internals/differences.md");
   private static final String BEGIN = "<!-- from the code: begin -->\n";
   private static final String END = "<!-- from the code: end -->";
 

@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that docs/reference/compatibility.md lists the differential test's intended differences.
+ * Checks that docs/internals/differences.md lists the differential test's intended differences.
  * Pass {@code -Dsurefire.extra=-Dtidemark.rewrite.docs=true} to Maven to regenerate the list.
  */
 class DifferencesDocTest {
-  private static final Path DOC = Path.of("../docs/reference/compatibility.md");
+  private static final Path DOC = Path.of("../docs/internals/differences.md");
   private static final String BEGIN = "<!-- from the differential test: begin -->\n";
   private static final String END = "<!-- from the differential test: end -->";
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
  * Sends the same requests ({@link Script}) to Apache Kafka's broker and to ours. Every response
  * field must match, except for ids, times, addresses and intended differences. Those are listed
  * with their reasons in {@code src/test/differential/differences}, from which
- * docs/reference/compatibility.md is generated. The full report is written to {@code
+ * docs/internals/differences.md is generated. The full report is written to {@code
  * target/differential.txt}.
  */
 @Tag("slow")

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * <p>A marker is created after its segment and deleted before it. Directory entries become durable
  * in order, so a crash never leaves a marker without its segment, and markers need no sync. Only a
  * sparse marker is deleted after its segment. A log that has never rolled has no others. See
- * docs/run/storage.md.
+ * docs/internals/storage.md.
  */
 public final class SegmentMarkers {
   private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.log.SegmentMarkers");

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Patches each damaged replica, or else replaces it with an empty one, which is copied from its
- * leader (docs/run/storage.md). Owned by the data shard.
+ * leader (docs/internals/storage.md). Owned by the data shard.
  *
  * <p>A replica is changed only while another broker leads and after {@link ReplicaWithdrawals} has
  * removed it from ISR and ELR. Until then its files may be the best copy. They are kept afterwards

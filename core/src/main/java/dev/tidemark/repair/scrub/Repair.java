@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * One attempt to repair one damaged range. It patches the range from any replica whose batches fit.
  * Failing that, the log is closed for a {@link ClosedLogRepair}, which may end in a copy of the
  * whole replica, but only if it is outside the ISR or the other ISR members meet min ISR. See
- * docs/run/storage.md. Owned by the data shard.
+ * docs/internals/storage.md. Owned by the data shard.
  */
 final class Repair {
   private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.scrub.Repair");

@@ -81,7 +81,7 @@ final class AdminCalls {
     Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
     String text = Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getSimpleName());
     if (cause instanceof TopicAuthorizationException) {
-      return "the ACLs do not allow this user to do that; docs/run/apply.md lists what it needs";
+      return "the ACLs do not allow this user to do that; docs/secure/authorization.md lists what it needs";
     }
     if (cause instanceof TopicExistsException) {
       return "it exists, but this user may not describe it, or it was created a moment ago; grant Describe on it, or run this again";

@@ -28,7 +28,7 @@ public final class Calls {
     }
     String text = String.valueOf(cause.getMessage()).replaceFirst("\\.?$", ".");
     return cause instanceof AuthorizationException
-        ? text + " The user lacks a right; see docs/run/links.md#permissions."
+        ? text + " The user lacks a right; see docs/secure/authorization.md#permissions."
         : text;
   }
 }

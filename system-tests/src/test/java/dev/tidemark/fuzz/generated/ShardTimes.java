@@ -13,7 +13,7 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Measures how long requests hold a shard, for docs/reference/limits.md. It fills each array of
+ * Measures how long requests hold a shard, for docs/internals/bounds.md. It fills each array of
  * each API with as many entries as a node accepts, sends that to a node with 20,000 topics as a
  * user without ACLs and as a super user, and prints the API's longest event in CPU time.
  *
