@@ -22,18 +22,21 @@
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
-    <!-- Not in the server's module, so that the testkit does not hold the SDK. -->
+    <!-- The server's module has the client for buckets, but leaves the SDK to the distribution. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>s3</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>sts</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>url-connection-client</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>dev.tidemark</groupId>

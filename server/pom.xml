@@ -71,6 +71,22 @@
       <artifactId>uplot</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- Optional, so that the testkit does not hold the SDK. -->
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>s3</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>sts</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>url-connection-client</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- kafka-clients needs it to verify OAUTHBEARER tokens, and does not bring it. -->
     <dependency>
       <groupId>org.bitbucket.b_c</groupId>

@@ -45,6 +45,10 @@ public final class ConfigParser {
     parser.security.forEach(parser::checkSecurityKey);
     parser.warnIfSynonymsDiffer();
     parser.warnIfAddressesHaveIds();
+    String aboutTiering = RemoteConfigs.warning(properties);
+    if (aboutTiering != null) {
+      parser.warnings.add(aboutTiering);
+    }
     parser.checkQuorum();
     parser.checkGroups();
     AuthorizerConfigs.check(parser.texts, parser.listeners, parser.warnings);
@@ -149,6 +153,9 @@ public final class ConfigParser {
       texts.put(name, text.trim());
       return;
     }
+    if (RemoteConfigs.isForPlugin(name)) {
+      return; // not kept, since the value may be a secret of the plugin
+    }
     if (SecurityConfigs.isSwitch(name)) {
       SecurityConfigs.requireOff(name, text);
       return;
@@ -165,7 +172,7 @@ public final class ConfigParser {
         throw new InvalidConfigException(String.valueOf(e.getMessage()));
       }
       texts.put(name, text.trim());
-      if (!BrokerKeys.isForGroups(name)) {
+      if (!BrokerKeys.isForGroups(name) && !name.equals(RemoteConfigs.KAFKA_SWITCH)) {
         warnings.add(name + " is a key of Kafka that has no effect in Tidemark; it is ignored.");
       }
       return;

@@ -8,7 +8,7 @@ import java.io.IOException;
  * so a broker that finds it makes its cluster give up the bucket of tiered storage.
  */
 public final class RestoredMarker {
-  private static final String NAME = ".restored";
+  public static final String NAME = ".restored";
 
   private RestoredMarker() {}
 

@@ -24,27 +24,31 @@ public final class RemoteKeys {
   /** A new random value asks the cluster, once, to become the bucket's owner. */
   public static final String CLAIM = "tidemark.remote.claim";
 
+  public static final String URL_PATTERN = "s3://[\\w.-]+(/\\S*)?";
+  public static final String ENDPOINT_PATTERN = "https?://[^/@\\s]+/?";
+  public static final String REGION_PATTERN = "[A-Za-z0-9][A-Za-z0-9-]*";
+
   static final Map<String, ConfigKey> KEYS =
       new ConfigDef()
           .define(
               URL,
               ConfigDef.Type.STRING,
               null,
-              matching("s3://[^/\\s]+(/\\S*)?", "s3://BUCKET/PREFIX"),
+              matching(URL_PATTERN, "s3://BUCKET/PREFIX"),
               Importance.MEDIUM,
               "The bucket and prefix in which tiered topics keep their history.")
           .define(
               ENDPOINT,
               ConfigDef.Type.STRING,
               null,
-              matching("https?://[^/@\\s]+/?", "https://HOST:PORT"),
+              matching(ENDPOINT_PATTERN, "https://HOST:PORT"),
               Importance.MEDIUM,
               "The server of the bucket, unless it is in Amazon S3.")
           .define(
               REGION,
               ConfigDef.Type.STRING,
               null,
-              matching("[A-Za-z0-9][A-Za-z0-9-]*", "eu-west-1"),
+              matching(REGION_PATTERN, "eu-west-1"),
               Importance.MEDIUM,
               "The region of the bucket, which Amazon S3 needs.")
           .define(

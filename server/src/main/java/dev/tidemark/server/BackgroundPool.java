@@ -26,12 +26,15 @@ public final class BackgroundPool {
    */
   private static final long MAX_STOP_MS = 30_000;
 
+  private final String threadName;
+  private final boolean isDetached;
   private final int maxThreads;
   private final long maxStopMs;
   private final Map<Object, ArrayDeque<Runnable>> queues = new HashMap<>();
   private final ArrayDeque<Object> ready = new ArrayDeque<>();
   private final List<Thread> threads = new ArrayList<>();
   private final Map<Thread, Object> runningQueues = new HashMap<>();
+  private final List<BackgroundPool> detached = new ArrayList<>();
   private @Nullable BackgroundPool reserved;
   private long tasksDone;
   private int idleThreads;
@@ -43,8 +46,24 @@ public final class BackgroundPool {
   }
 
   BackgroundPool(int maxThreads, long maxStopMs) {
+    this("background", false, maxThreads, maxStopMs);
+  }
+
+  private BackgroundPool(String threadName, boolean isDetached, int maxThreads, long maxStopMs) {
+    this.threadName = threadName;
+    this.isDetached = isDetached;
     this.maxThreads = maxThreads;
     this.maxStopMs = maxStopMs;
+  }
+
+  /**
+   * A pool of daemon threads for tasks that wait for another system. When this pool ends, its
+   * queued tasks are dropped, and nothing waits for the running ones.
+   */
+  synchronized BackgroundPool newDetached(String name, int threadLimit) {
+    BackgroundPool pool = new BackgroundPool(name, true, threadLimit, 0);
+    detached.add(pool);
+    return pool;
   }
 
   /** A pool of one further thread, which this one's tasks cannot occupy. It ends with this one. */
@@ -76,7 +95,10 @@ public final class BackgroundPool {
       if (idleThreads >= ready.size()) {
         notify();
       } else if (threads.size() < maxThreads) {
-        Thread thread = new Thread(this::work, "background-" + threadCounter++);
+        Thread thread = new Thread(this::work, threadName + "-" + threadCounter++);
+        if (isDetached) {
+          thread.setDaemon(true);
+        }
         threads.add(thread);
         thread.start();
       }
@@ -92,6 +114,7 @@ public final class BackgroundPool {
     BackgroundPool further;
     synchronized (this) {
       closed = true;
+      detached.forEach(BackgroundPool::crash);
       further = reserved;
       notifyAll();
       all = new ArrayList<>(threads);
@@ -136,6 +159,7 @@ public final class BackgroundPool {
       if (reserved != null) {
         reserved.crash();
       }
+      detached.forEach(BackgroundPool::crash);
       ready.clear();
       for (ArrayDeque<Runnable> tasks : queues.values()) {
         tasks.clear();

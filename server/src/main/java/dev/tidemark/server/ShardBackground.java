@@ -12,19 +12,25 @@ import org.slf4j.LoggerFactory;
  * shard.
  */
 public final class ShardBackground implements Background {
+  /** The most requests that one shard has in flight to the bucket of tiered storage. */
+  public static final int REMOTE_THREADS = 16;
+
   private static final Logger LOG = LoggerFactory.getLogger(ShardBackground.class);
 
   private final Shard shard;
   private final BackgroundPool pool;
+  private final BackgroundPool remote;
 
   public ShardBackground(Shard shard, BackgroundPool pool) {
     this.shard = shard;
     this.pool = pool;
+    this.remote = pool.newDetached("remote", REMOTE_THREADS);
   }
 
   @Override
   public <T> void run(String queue, Work<T> work, Reply<T> reply) {
-    BackgroundPool threads = queue.equals(GROUP_EVENTS) ? pool.reserved() : pool;
+    BackgroundPool threads =
+        queue.startsWith(REMOTE) ? remote : queue.equals(GROUP_EVENTS) ? pool.reserved() : pool;
     threads.submit(new QueueName(shard.name(), queue), () -> runOne(work, reply));
   }
 

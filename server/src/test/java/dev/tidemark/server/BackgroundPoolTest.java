@@ -2,8 +2,11 @@ package dev.tidemark.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 class BackgroundPoolTest {
@@ -20,6 +23,30 @@ class BackgroundPoolTest {
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     }
+  }
+
+  @Test
+  void aHungStoreTakesNoThreadFromDisksAndDoesNotDelayShutdown() throws Exception {
+    BackgroundPool disks = new BackgroundPool(1);
+    CompletableFuture<Thread> hung = new CompletableFuture<>();
+    Semaphore storeResponds = new Semaphore(0);
+    disks
+        .newDetached("remote", 1)
+        .submit(
+            "upload",
+            () -> {
+              hung.complete(Thread.currentThread());
+              storeResponds.acquireUninterruptibly();
+            });
+    Thread uploader = hung.get(20, TimeUnit.SECONDS);
+    AtomicBoolean isSynced = new AtomicBoolean();
+
+    disks.submit("sync", () -> isSynced.set(true));
+    disks.stop();
+
+    assertThat(isSynced).isTrue();
+    assertThat(uploader.isAlive() && uploader.isDaemon()).isTrue();
+    storeResponds.release();
   }
 
   @Test

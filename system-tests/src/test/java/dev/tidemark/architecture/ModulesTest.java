@@ -44,6 +44,7 @@ class ModulesTest {
       config:    fs
       tls:       config fs
       sasl:      fs
+      s3:        fs
       metrics:
       contract:
       net:       . fs metrics tls
@@ -57,7 +58,7 @@ class ModulesTest {
       records:   call http registry
       dashboard: call contract http records registry survey
       join:      . call fs
-      node:      . call config dashboard diagnosis fs http join link metrics net records registry sasl tls
+      node:      . call config dashboard diagnosis fs http join link metrics net records registry s3 sasl tls
       """;
 
   private static final String CLI =
@@ -81,12 +82,11 @@ class ModulesTest {
       transaction: common cluster
       user:        common
       dev:         common node
-      s3:          common
       backup.store:    common
       backup.transfer: common
       backup.save: common backup.store backup.transfer
       backup.load: common cluster backup.store backup.transfer
-      backup:      common s3 node backup.store backup.transfer backup.save backup.load
+      backup:      common node backup.store backup.transfer backup.save backup.load
       quorum:      common cluster node
       failover:    common losttail
       health:      common cluster losttail
@@ -167,12 +167,7 @@ class ModulesTest {
         .that(
             not(
                 resideInAnyPackage(
-                    "..cli",
-                    "..cli.node",
-                    "..cli.dev",
-                    "..cli.quorum",
-                    "..cli.backup..",
-                    "..cli.s3")))
+                    "..cli", "..cli.node", "..cli.dev", "..cli.quorum", "..cli.backup..")))
         .should()
         .dependOnClassesThat(resideInAnyPackage("..server.node", "..server.net", "..server.fs"))
         .check(cli);
@@ -180,11 +175,13 @@ class ModulesTest {
 
   @Test
   void onlyThePackageS3UsesTheAwsSdk() {
-    noClasses()
-        .that(not(resideInAPackage("..cli.s3")))
-        .should()
-        .dependOnClassesThat(resideInAPackage("software.amazon.."))
-        .check(moduleOf(Tidemark.class));
+    for (Class<?> member : List.of(Version.class, Tidemark.class)) {
+      noClasses()
+          .that(not(resideInAPackage("..server.s3")))
+          .should()
+          .dependOnClassesThat(resideInAPackage("software.amazon.."))
+          .check(moduleOf(member));
+    }
   }
 
   @Test

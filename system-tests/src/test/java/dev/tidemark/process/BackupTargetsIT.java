@@ -3,8 +3,8 @@ package dev.tidemark.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.cli.CommandUnderTest;
-import dev.tidemark.cli.s3.SeaweedFs;
 import dev.tidemark.env.ObjectStore;
+import dev.tidemark.server.s3.SeaweedFs;
 import dev.tidemark.testing.Await;
 import dev.tidemark.testing.Ran;
 import java.nio.file.Files;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.cli.CommandUnderTest;
-import dev.tidemark.cli.s3.SeaweedFs;
 import dev.tidemark.env.ObjectStore;
+import dev.tidemark.server.s3.SeaweedFs;
 import dev.tidemark.testing.Await;
 import dev.tidemark.testing.Ran;
 import dev.tidemark.transactions.CountingStreams;

@@ -3,6 +3,7 @@ package dev.tidemark.cli.backup;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.logdir.LogDirIdentity;
+import dev.tidemark.logdir.RestoredMarker;
 import dev.tidemark.server.fs.FileDirectory;
 import dev.tidemark.server.fs.FileOperationException;
 import java.io.IOException;
@@ -43,6 +44,8 @@ record LogDirTree(Path root, List<String> directories, List<String> files, long 
     return new FileDirectory(root)
         .list().stream()
             .filter(name -> LogDirIdentity.isData(name) && !DISPOSABLE.contains(name))
+            // A restore writes its own marker, and an interrupted one may leave a temporary file.
+            .filter(name -> !name.startsWith(RestoredMarker.NAME))
             .toList();
   }
 

@@ -9,6 +9,7 @@ import dev.tidemark.cli.common.FailureText;
 import dev.tidemark.cli.node.ConfigOptions;
 import dev.tidemark.env.Directory.OpenMode;
 import dev.tidemark.logdir.LogDirIdentity;
+import dev.tidemark.logdir.RestoredMarker;
 import dev.tidemark.server.fs.FileDirectory;
 import dev.tidemark.server.fs.LogDirLock;
 import java.io.IOException;
@@ -133,11 +134,21 @@ record OfflineRestore(ConfigOptions options, Path from) {
     for (int i = 0; i < logDirs.size(); i++) {
       copy(BackupManifest.copyOfLogDir(from, i), manifest.logDirs().get(i), logDirs.get(i), copier);
     }
+    for (Path logDir : logDirs) {
+      markRestored(logDir);
+    }
     // The first directory comes last, since the node does not start without its metadata log.
     for (int i = logDirs.size() - 1; i >= 0; i--) {
       FileDirectory logDir = new FileDirectory(logDirs.get(i));
       logDir.rename(RESTORING_FILE, LogDirIdentity.FILE);
       logDir.sync();
+    }
+  }
+
+  private static void markRestored(Path logDir) throws IOException {
+    RestoredMarker.write(new FileDirectory(logDir));
+    if (IS_ROOT) {
+      Files.setOwner(logDir.resolve(RestoredMarker.NAME), Files.getOwner(logDir));
     }
   }
 

@@ -9,10 +9,13 @@ import dev.tidemark.cli.backup.transfer.ClusterException;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.CommandText;
 import dev.tidemark.cli.common.FailureText;
-import dev.tidemark.cli.s3.S3Location;
-import dev.tidemark.cli.s3.S3ObjectStore;
-import dev.tidemark.cli.s3.S3Options;
+import dev.tidemark.env.ObjectStore;
 import dev.tidemark.server.fs.FileOperationException;
+import dev.tidemark.server.s3.S3Config;
+import dev.tidemark.server.s3.S3Location;
+import dev.tidemark.server.s3.S3ObjectStore;
+import dev.tidemark.server.s3.S3Settings;
+import dev.tidemark.server.s3.S3SetupException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
@@ -46,8 +49,8 @@ final class StoreOptions {
   /** Finds the usage errors without touching the target. */
   void validate(String target) throws CommandException {
     if (S3Location.isUrl(target)) {
-      S3Location unusedLocation = S3Location.parse(target);
-      var unusedConfig = s3.config(S3Options.environment(), Duration.ZERO);
+      S3Location unusedLocation = S3Options.location(target);
+      var unusedConfig = s3.config(S3Settings.environment(), Duration.ZERO);
     } else {
       Path unused = directory(target);
     }
@@ -94,13 +97,20 @@ final class StoreOptions {
   }
 
   private Bucket bucket(String target) throws CommandException {
-    S3Location location = S3Location.parse(target);
-    Map<String, String> env = S3Options.environment();
+    S3Location location = S3Options.location(target);
+    Map<String, String> env = S3Settings.environment();
     Duration timeout = requireNonNull(command).findOption("--timeout").getValue();
+    S3Config config = s3.config(env, timeout);
+    ObjectStore objects;
+    try {
+      objects = S3ObjectStore.open(location, config, env);
+    } catch (S3SetupException e) {
+      throw CommandException.failed(FailureText.of(e), e.getCause());
+    }
     return new Bucket(
-        S3ObjectStore.open(location, s3.config(env, timeout), env),
+        objects,
         location.toString(),
-        s3.encryptionOptions(),
+        s3.encryptionOptions(config),
         Path.of(env.getOrDefault("TMPDIR", System.getProperty("java.io.tmpdir"))),
         Bucket.LOCK_EXPIRY);
   }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.cli.CommandUnderTest;
 import dev.tidemark.cli.common.ExitCodes;
-import dev.tidemark.cli.s3.SeaweedFs;
 import dev.tidemark.env.ObjectStore;
+import dev.tidemark.server.s3.SeaweedFs;
 import dev.tidemark.testing.FreePorts;
 import java.io.InputStream;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package dev.tidemark.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.cli.s3.SeaweedFs;
+import dev.tidemark.server.s3.SeaweedFs;
 import java.nio.file.Files;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -107,7 +107,11 @@ final class PlainFrameWriter implements FrameWriter {
       if (part instanceof OutboundFrame.Bytes bytes) {
         channel.write(Unpooled.wrappedBuffer(bytes.buffer()), channel.voidPromise());
       } else if (part instanceof OutboundFrame.Slice slice) {
-        channel.write(SliceRegion.of((ChannelSlice) slice.slice()), channel.voidPromise());
+        channel.write(
+            slice.slice() instanceof ChannelSlice ofFile
+                ? SliceRegion.of(ofFile)
+                : new CopiedSliceRegion(slice.slice()),
+            channel.voidPromise());
       }
     }
   }

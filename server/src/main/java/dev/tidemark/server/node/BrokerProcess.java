@@ -20,6 +20,7 @@ import dev.tidemark.server.BootId;
 import dev.tidemark.server.Embedding;
 import dev.tidemark.server.JdkLogLevels;
 import dev.tidemark.server.SecureRandomness;
+import dev.tidemark.server.ShardBackground;
 import dev.tidemark.server.Version;
 import dev.tidemark.server.call.NodeCallers;
 import dev.tidemark.server.dashboard.DevControls;
@@ -33,6 +34,7 @@ import dev.tidemark.server.join.SpareAddress;
 import dev.tidemark.server.net.NativeLibraries;
 import dev.tidemark.server.net.NettyIo;
 import dev.tidemark.server.net.NettyShard;
+import dev.tidemark.server.s3.S3Stores;
 import dev.tidemark.server.tls.NodeTls;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -99,6 +101,7 @@ public final class BrokerProcess {
   private final NodeMonitoring monitoring;
   private final NodeSasl sasl;
   private final NodeLinks links;
+  private final S3Stores stores;
   private final List<DiskReserve> reserves = new CopyOnWriteArrayList<>();
   private @Nullable NodeHttp http;
   private volatile @Nullable Broker broker;
@@ -115,6 +118,7 @@ public final class BrokerProcess {
     this.tls = new NodeTls(config); // first, because it may reject the configs
     this.callers = new NodeCallers(config);
     this.links = new NodeLinks(config);
+    this.stores = NodeStores.of(config);
     this.files = new OpenFiles(embedding);
     // The testkit's network and clock hooks support only one data shard.
     int shards =
@@ -266,6 +270,7 @@ public final class BrokerProcess {
     clusterId = LogDirIdentity.read(logDirs.get(0)).map(LogDirIdentity::clusterId).orElse("");
     if (embedding.equals(Embedding.NONE)) {
       NativeLibraries.chooseDirectory(logDirs);
+      S3Stores.keepConnections(data.size() * ShardBackground.REMOTE_THREADS);
       for (Directory logDir : logDirs) {
         DiskReserve reserve = new DiskReserve(Path.of(logDir.path()));
         files.addReserve(reserve);
@@ -290,7 +295,8 @@ public final class BrokerProcess {
             BootId.withMounts(embedding.bootId(), logDirs.stream().map(Directory::path).toList()),
             new NodeControls(new JdkLogLevels(), sockets.bounds()),
             sasl.authenticating(sockets.dialers(), dataShards, controlShard)
-                .withLinks(links.dialers(sockets, sasl, dataShards)));
+                .withLinks(links.dialers(sockets, sasl, dataShards))
+                .withStores(stores));
     sasl.protect(started, dataShards, controlShard);
     sockets.bind(started);
     broker = started;
@@ -512,6 +518,7 @@ public final class BrokerProcess {
       steps.add(open::close);
     }
     steps.add(callers::close);
+    steps.add(stores::close);
     steps.add(tls::close);
     Collections.reverse(locks);
     locks.forEach(lock -> steps.add(lock::close));
@@ -589,6 +596,7 @@ public final class BrokerProcess {
       steps.add(open::close);
     }
     steps.add(callers::close);
+    steps.add(stores::close);
     steps.add(tls::close);
     steps.add(files::close);
     locks.forEach(lock -> steps.add(lock::close));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.Directory;
+import dev.tidemark.env.FileSlice;
 import dev.tidemark.env.InboundFrame;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.env.OutboundFrame;
@@ -18,10 +19,12 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Nested;
@@ -40,6 +43,21 @@ class FramingTest {
   class OnNio extends Cases {
     OnNio() {
       super(NettyIo.NIO);
+    }
+  }
+
+  private record HeapSlice(ByteBuffer content, int length, Semaphore released)
+      implements FileSlice {
+    @Override
+    public int read(ByteBuffer target, int offset) {
+      int count = Math.min(target.remaining(), length - offset);
+      target.put(content.slice(offset, count));
+      return count;
+    }
+
+    @Override
+    public void release() {
+      released.release();
     }
   }
 
@@ -111,6 +129,39 @@ class FramingTest {
         out.write(new byte[1000]);
         assertThat(readFrame(new DataInputStream(good.getInputStream()))).hasSize(1000);
       }
+    }
+
+    @Test
+    void aSliceWithoutAFileIsSentAndThenReleased() throws Exception {
+      byte[] content = new byte[9 << 20];
+      new Random(2).nextBytes(content);
+      Semaphore released = new Semaphore(0);
+      listen(
+          NetworkConfig.defaults(),
+          new Quiet() {
+            @Override
+            public void onFrame(Connection connection, InboundFrame frame) {
+              int length = frame.buffer().getInt();
+              frame.release();
+              connection.send(
+                  OutboundFrame.of(
+                      List.of(
+                          new OutboundFrame.Bytes(ByteBuffer.allocate(4).putInt(0, length)),
+                          new OutboundFrame.Slice(
+                              new HeapSlice(ByteBuffer.wrap(content), length, released)))));
+            }
+          });
+      try (Socket socket = connect()) {
+        DataOutputStream out = new DataOutputStream(socket.getOutputStream());
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+        for (int length : new int[] {5, 17 * KIB, content.length}) {
+          out.writeInt(4);
+          out.writeInt(length);
+          assertThat(readFrame(in)).isEqualTo(Arrays.copyOf(content, length));
+          assertThat(released.tryAcquire(20, TimeUnit.SECONDS)).isTrue();
+        }
+      }
+      assertThat(released.availablePermits()).isZero();
     }
 
     @Test

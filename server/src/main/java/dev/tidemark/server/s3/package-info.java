@@ -3,6 +3,6 @@
  * bucket is opened.
  */
 @NullMarked
-package dev.tidemark.cli.s3;
+package dev.tidemark.server.s3;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,5 @@
-package dev.tidemark.cli.s3;
+package dev.tidemark.server.s3;
 
-import dev.tidemark.cli.common.CommandException;
 import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,17 +20,22 @@ public record S3Location(String bucket, String prefix) {
     return SCHEME.matcher(text).matches();
   }
 
-  public static S3Location parse(String text) throws CommandException {
+  public static S3Location parse(String text) throws S3SetupException {
+    return parse(text, S3Caller.COMMAND);
+  }
+
+  public static S3Location parse(String text, S3Caller caller) throws S3SetupException {
     Matcher url = URL.matcher(text);
     if (!url.matches() || !text.equals(text.strip())) {
       // The text is not repeated, since some tools take keys inside the URL.
-      throw CommandException.usage(
-          "a bucket is named as s3://BUCKET/PREFIX, without quotes or spaces around it; a server other than Amazon's goes into --s3-endpoint");
+      throw new S3SetupException(
+          "a bucket is named as s3://BUCKET/PREFIX, without quotes or spaces around it; a server other than Amazon's goes into "
+              + caller.nameOf("endpoint"));
     }
     String path = url.group(2) == null ? "" : url.group(2);
     if (!path.isEmpty()
         && Arrays.stream(path.split("/", -1)).anyMatch(part -> part.matches("[.]{0,2}"))) {
-      throw CommandException.usage(
+      throw new S3SetupException(
           text + " has '//', '.' or '..' in its prefix, which stores treat differently; remove it");
     }
     return new S3Location(url.group(1), path.isEmpty() ? "" : path + "/");

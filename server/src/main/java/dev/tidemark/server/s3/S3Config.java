@@ -1,4 +1,4 @@
-package dev.tidemark.cli.s3;
+package dev.tidemark.server.s3;
 
 import java.net.URI;
 import java.nio.file.Path;
@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeout how long a request is retried
  */
 public record S3Config(
+    S3Caller caller,
     @Nullable URI endpoint,
     String region,
     Credentials credentials,
@@ -23,6 +24,12 @@ public record S3Config(
     @Nullable String kmsKey,
     @Nullable Path caFile,
     Duration timeout) {
+  private static final long MIN_SILENCE_MS = 3_000;
+  private static final long MAX_SILENCE_MS = 30_000;
+
+  /** A broker retries only briefly, but a busy store needs time to commit a large object. */
+  private static final long BROKER_SILENCE_MS = 15_000;
+
   /** The one source of credentials. None falls back to another. */
   public enum Credentials {
     ENV,
@@ -30,5 +37,17 @@ public record S3Config(
     WEB_IDENTITY,
     CONTAINER,
     INSTANCE
+  }
+
+  /** How long one attempt may move no byte. */
+  Duration maxSilence() {
+    return Duration.ofMillis(
+        caller == S3Caller.BROKER
+            ? BROKER_SILENCE_MS
+            : Math.max(MIN_SILENCE_MS, Math.min(MAX_SILENCE_MS, timeout.toMillis() / 2)));
+  }
+
+  String nameOf(String setting) {
+    return caller.nameOf(setting);
   }
 }

@@ -1,6 +1,5 @@
-package dev.tidemark.cli.s3;
+package dev.tidemark.server.s3;
 
-import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.env.ObjectStore;
 import dev.tidemark.testing.Await;
 import dev.tidemark.testing.FreePorts;
@@ -104,7 +103,7 @@ public final class SeaweedFs implements AutoCloseable {
     }
   }
 
-  S3Client client() throws CommandException {
+  S3Client client() throws S3SetupException {
     S3Config config = config(endpoint(), Duration.ofMinutes(1));
     return SdkClients.configure(S3Client.builder(), config, endpoint())
         .credentialsProvider(S3Credentials.of(config, environment()))
@@ -114,7 +113,15 @@ public final class SeaweedFs implements AutoCloseable {
 
   static S3Config config(URI endpoint, Duration timeout) {
     return new S3Config(
-        endpoint, "us-east-1", S3Config.Credentials.ENV, null, null, null, null, timeout);
+        S3Caller.COMMAND,
+        endpoint,
+        "us-east-1",
+        S3Config.Credentials.ENV,
+        null,
+        null,
+        null,
+        null,
+        timeout);
   }
 
   public URI endpoint() {
@@ -151,7 +158,7 @@ public final class SeaweedFs implements AutoCloseable {
         "aws_access_key_id = %s%naws_secret_access_key = %s%n".formatted(id, secret));
   }
 
-  public ObjectStore open(String prefix) throws CommandException {
+  public ObjectStore open(String prefix) throws S3SetupException {
     return S3ObjectStore.open(
         S3Location.parse(url(prefix)), config(endpoint(), Duration.ofMinutes(1)), environment());
   }

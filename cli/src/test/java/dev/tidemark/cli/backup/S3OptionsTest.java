@@ -1,9 +1,10 @@
-package dev.tidemark.cli.s3;
+package dev.tidemark.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.server.s3.S3Location;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -41,7 +42,7 @@ class S3OptionsTest {
       })
   void aMistypedUrlIsNoDirectory(String url) {
     assertThat(S3Location.isUrl(url)).isTrue();
-    assertThatThrownBy(() -> S3Location.parse(url))
+    assertThatThrownBy(() -> S3Options.location(url))
         .isInstanceOf(CommandException.class)
         .hasMessageNotContaining("secret");
   }

@@ -1,10 +1,9 @@
-package dev.tidemark.cli.s3;
+package dev.tidemark.server.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.env.ObjectStore;
 import dev.tidemark.env.ObjectStore.Content;
 import java.io.IOException;
@@ -36,10 +35,11 @@ class S3FaultsTest {
   }
 
   private ObjectStore open(Duration timeout, String encryption, String kmsKey)
-      throws CommandException {
+      throws S3SetupException {
     return S3ObjectStore.open(
         S3Location.parse("s3://bucket/main"),
         new S3Config(
+            S3Caller.COMMAND,
             server.uri(),
             "eu-west-1",
             S3Config.Credentials.ENV,
@@ -51,7 +51,7 @@ class S3FaultsTest {
         Map.of("AWS_ACCESS_KEY_ID", "id", "AWS_SECRET_ACCESS_KEY", "secret"));
   }
 
-  private ObjectStore open(Duration timeout) throws CommandException {
+  private ObjectStore open(Duration timeout) throws S3SetupException {
     return open(timeout, null, null);
   }
 

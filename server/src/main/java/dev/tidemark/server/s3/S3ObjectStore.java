@@ -1,9 +1,7 @@
-package dev.tidemark.cli.s3;
+package dev.tidemark.server.s3;
 
-import dev.tidemark.cli.common.CommandException;
-import dev.tidemark.cli.common.FailureText;
-import dev.tidemark.cli.s3.S3Requests.Kind;
 import dev.tidemark.env.ObjectStore;
+import dev.tidemark.server.s3.S3Requests.Kind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -52,7 +50,7 @@ public final class S3ObjectStore implements ObjectStore {
       Executors.newCachedThreadPool(new ThreadFactoryBuilder().threadNamePrefix("s3-put").build());
 
   private S3ObjectStore(S3Location location, S3Config config, AwsCredentialsProvider credentials)
-      throws CommandException {
+      throws S3SetupException {
     this.location = location;
     this.config = config;
     requests = new S3Requests(location, config);
@@ -70,16 +68,17 @@ public final class S3ObjectStore implements ObjectStore {
 
   /** Obtains the credentials, and sends no request to the bucket yet. */
   public static ObjectStore open(S3Location location, S3Config config, Map<String, String> env)
-      throws CommandException {
+      throws S3SetupException {
     AwsCredentialsProvider credentials = S3Credentials.of(config, env);
     try {
       var unused = credentials.resolveCredentials();
     } catch (SdkException | IllegalStateException | UncheckedIOException e) {
-      throw CommandException.failed(
-          "cannot get %s credentials: %s; correct this, or choose other --s3-credentials"
+      throw new S3SetupException(
+          "cannot get %s credentials: %s; correct this, or choose other %s"
               .formatted(
                   config.credentials().name().toLowerCase(Locale.ROOT).replace('_', '-'),
-                  FailureText.clause(e)),
+                  Causes.clause(e),
+                  config.nameOf("credentials")),
           e);
     }
     return new S3ObjectStore(location, config, credentials);
@@ -98,7 +97,7 @@ public final class S3ObjectStore implements ObjectStore {
   private boolean put(String key, Content content, @Nullable String ifNoneMatch)
       throws IOException {
     long bytes = content.bytes();
-    Duration silence = S3Requests.maxSilence(config.timeout());
+    Duration silence = config.maxSilence();
     Duration limit = silence.multipliedBy(2).plusSeconds(bytes / MIN_BYTES_PER_SECOND);
     PutObjectRequest request =
         PutObjectRequest.builder()
@@ -133,7 +132,8 @@ public final class S3ObjectStore implements ObjectStore {
         && !config.encryption().equals(response.get().serverSideEncryptionAsString())) {
       delete(key);
       throw new IOException(
-          "the store of %s ignores --s3-encryption %s".formatted(location, config.encryption()));
+          "the store of %s ignores %s %s"
+              .formatted(location, config.nameOf("encryption"), config.encryption()));
     }
     return response.isPresent();
   }

@@ -1,7 +1,5 @@
-package dev.tidemark.cli.s3;
+package dev.tidemark.server.s3;
 
-import dev.tidemark.cli.common.CommandException;
-import dev.tidemark.cli.common.FailureText;
 import dev.tidemark.server.fs.FileOperationException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,7 +30,7 @@ final class SdkClients {
     return ProfileFile.aggregator().build();
   }
 
-  private static TrustManager[] trust(Path file) throws CommandException {
+  private static TrustManager[] trust(Path file, String setting) throws S3SetupException {
     try (InputStream in = Files.newInputStream(file)) {
       KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
       store.load(null, null);
@@ -46,25 +44,27 @@ final class SdkClients {
       factory.init(store);
       return factory.getTrustManagers();
     } catch (IOException e) {
-      throw CommandException.failed(
-          FailureText.clause(FileOperationException.of("read", file, e))
-              + "; correct --s3-ca-file or AWS_CA_BUNDLE");
+      throw new S3SetupException(
+          Causes.clause(FileOperationException.of("read", file, e))
+              + "; correct "
+              + setting
+              + " or AWS_CA_BUNDLE");
     } catch (GeneralSecurityException e) {
-      throw CommandException.failed(
-          "%s is not a PEM file of certificates (%s); correct --s3-ca-file or AWS_CA_BUNDLE"
-              .formatted(file, FailureText.clause(e)));
+      throw new S3SetupException(
+          "%s is not a PEM file of certificates (%s); correct %s or AWS_CA_BUNDLE"
+              .formatted(file, Causes.clause(e), setting));
     }
   }
 
   static <B extends AwsClientBuilder<B, ?> & AwsSyncClientBuilder<B, ?>> B configure(
-      B builder, S3Config config, @Nullable URI endpoint) throws CommandException {
-    Duration silence = S3Requests.maxSilence(config.timeout());
+      B builder, S3Config config, @Nullable URI endpoint) throws S3SetupException {
+    Duration silence = config.maxSilence();
     if (endpoint != null) {
       builder.endpointOverride(endpoint);
     }
     var http = UrlConnectionHttpClient.builder().connectionTimeout(silence).socketTimeout(silence);
     if (config.caFile() != null) {
-      TrustManager[] trusted = trust(config.caFile());
+      TrustManager[] trusted = trust(config.caFile(), config.nameOf("ca-file"));
       http.tlsTrustManagersProvider(() -> trusted);
     }
     return builder

@@ -1,6 +1,5 @@
-package dev.tidemark.cli.s3;
+package dev.tidemark.server.s3;
 
-import dev.tidemark.cli.common.FailureText;
 import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +55,7 @@ final class Download extends InputStream {
         body.abort();
         var next = failures < MAX_FAILURES ? rest.from(doneBytes) : null;
         if (next == null) {
-          throw new IOException("cannot get " + url + ": " + FailureText.clause(e), e);
+          throw new IOException("cannot get " + url + ": " + Causes.clause(e), e);
         }
         body = next;
       }

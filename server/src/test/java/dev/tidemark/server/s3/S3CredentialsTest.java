@@ -1,4 +1,4 @@
-package dev.tidemark.cli.s3;
+package dev.tidemark.server.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine;
 
 /**
  * Each kind of credentials, with one mock on loopback in place of every service that issues them.
@@ -85,9 +84,20 @@ class S3CredentialsTest {
 
   /** Returns the headers of a request to the store. */
   private Headers send(String... options) throws Exception {
-    S3Options parsed = CommandLine.populateCommand(new S3Options(), options);
-    parsed.endpoint = store.uri().toString();
-    S3Config config = parsed.config(env, Duration.ofMinutes(1));
+    Map<String, String> given = options.length == 0 ? Map.of() : Map.of(options[0], options[1]);
+    String keyFile = given.get("--s3-key-file");
+    String caFile = given.get("--s3-ca-file");
+    S3Config config =
+        new S3Settings(
+                S3Caller.COMMAND,
+                store.uri().toString(),
+                null,
+                given.get("--s3-credentials"),
+                keyFile == null ? null : Path.of(keyFile),
+                caFile == null ? null : Path.of(caFile),
+                null,
+                null)
+            .config(env, Duration.ofMinutes(1));
     try (ObjectStore opened = S3ObjectStore.open(S3Location.parse("s3://bucket"), config, env)) {
       opened.delete("key");
     }

@@ -1,4 +1,4 @@
-package dev.tidemark.cli.s3;
+package dev.tidemark.server.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,4 +1,4 @@
-package dev.tidemark.cli.s3;
+package dev.tidemark.server.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -104,6 +104,7 @@ class S3ObjectStoreTest {
   void theStoreEncryptsOnRequest() throws Exception {
     var config =
         new S3Config(
+            S3Caller.COMMAND,
             s3.endpoint(),
             "us-east-1",
             S3Config.Credentials.ENV,

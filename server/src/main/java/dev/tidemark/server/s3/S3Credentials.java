@@ -1,10 +1,8 @@
-package dev.tidemark.cli.s3;
+package dev.tidemark.server.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import dev.tidemark.cli.common.CommandException;
-import dev.tidemark.cli.common.FailureText;
 import dev.tidemark.server.fs.FileOperationException;
 import java.io.IOException;
 import java.net.URI;
@@ -39,11 +37,15 @@ final class S3Credentials {
   private S3Credentials() {}
 
   static AwsCredentialsProvider of(S3Config config, Map<String, String> env)
-      throws CommandException {
+      throws S3SetupException {
     return switch (config.credentials()) {
       case ENV ->
-          keys(env, "the environment", "set both, or use --s3-key-file or --s3-credentials");
-      case FILE -> fromFile(requireNonNull(config.keyFile()), env);
+          keys(
+              env,
+              "the environment",
+              "set both, or use %s or %s"
+                  .formatted(config.nameOf("key-file"), config.nameOf("credentials")));
+      case FILE -> new RenewedKeys(() -> fromFile(config, env), System::nanoTime);
       case WEB_IDENTITY -> webIdentity(config, env);
       case CONTAINER -> ContainerCredentialsProvider.builder().build();
       case INSTANCE ->
@@ -55,17 +57,16 @@ final class S3Credentials {
   }
 
   private static AwsCredentialsProvider keys(
-      Map<String, String> values, String source, String remedy) throws CommandException {
+      Map<String, String> values, String source, String remedy) throws S3SetupException {
     String id = values.getOrDefault(KEY_ID, "").strip();
     String secret = values.getOrDefault(SECRET, "").strip();
     String token = values.getOrDefault(TOKEN, "").strip();
     if (id.isEmpty() || secret.isEmpty()) {
-      throw CommandException.failed(
-          "%s lacks %s or %s; %s".formatted(source, KEY_ID, SECRET, remedy));
+      throw new S3SetupException("%s lacks %s or %s; %s".formatted(source, KEY_ID, SECRET, remedy));
     }
     // The JDK would print a header that it cannot send.
     if (!HEADER_VALUE.matcher(id + token).matches()) {
-      throw CommandException.failed(
+      throw new S3SetupException(
           "%s has a space or a special character in %s or %s; correct it"
               .formatted(source, KEY_ID, TOKEN));
     }
@@ -76,15 +77,17 @@ final class S3Credentials {
   }
 
   /** Takes only keys from the file, although a profile could also name a program or a role. */
-  private static AwsCredentialsProvider fromFile(Path file, Map<String, String> env)
-      throws CommandException {
+  private static AwsCredentialsProvider fromFile(S3Config config, Map<String, String> env)
+      throws S3SetupException {
+    Path file = requireNonNull(config.keyFile());
     String text;
     try {
       text = new String(Files.readAllBytes(file), UTF_8);
     } catch (IOException e) {
-      throw CommandException.failed(
-          FailureText.clause(FileOperationException.of("read", file, e))
-              + "; correct --s3-key-file");
+      throw new S3SetupException(
+          Causes.clause(FileOperationException.of("read", file, e))
+              + "; correct "
+              + config.nameOf("key-file"));
     }
     String profile = "[" + env.getOrDefault("AWS_PROFILE", "default") + "]";
     Map<String, String> values = new HashMap<>();
@@ -116,12 +119,13 @@ final class S3Credentials {
   }
 
   private static AwsCredentialsProvider webIdentity(S3Config config, Map<String, String> env)
-      throws CommandException {
+      throws S3SetupException {
     String role = env.get("AWS_ROLE_ARN");
     String tokenFile = env.get("AWS_WEB_IDENTITY_TOKEN_FILE");
     if (role == null || tokenFile == null) {
-      throw CommandException.failed(
-          "--s3-credentials web-identity needs AWS_ROLE_ARN and AWS_WEB_IDENTITY_TOKEN_FILE; set both");
+      throw new S3SetupException(
+          config.nameOf("credentials")
+              + " web-identity needs AWS_ROLE_ARN and AWS_WEB_IDENTITY_TOKEN_FILE; set both");
     }
     String endpoint = env.getOrDefault("AWS_ENDPOINT_URL_STS", env.get("AWS_ENDPOINT_URL"));
     URI uri = endpoint == null ? null : S3Endpoint.parse(endpoint, "AWS_ENDPOINT_URL_STS");

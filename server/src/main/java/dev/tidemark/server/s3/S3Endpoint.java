@@ -1,17 +1,16 @@
-package dev.tidemark.cli.s3;
+package dev.tidemark.server.s3;
 
-import dev.tidemark.cli.common.CommandException;
 import java.net.URI;
 import java.net.URISyntaxException;
 
 /** Checks the address of a store. */
-public final class S3Endpoint {
+final class S3Endpoint {
   private static final int MAX_PORT = 65_535;
 
   private S3Endpoint() {}
 
   /** {@code source} is the option or variable that has the text. */
-  public static URI parse(String text, String source) throws CommandException {
+  static URI parse(String text, String source) throws S3SetupException {
     // The text is not repeated, since it may hold a password.
     String problem =
         source
@@ -19,11 +18,11 @@ public final class S3Endpoint {
     try {
       URI uri = new URI(text);
       if (!text.matches("https?://[^@?#]+") || uri.getHost() == null || uri.getPort() > MAX_PORT) {
-        throw CommandException.usage(problem);
+        throw new S3SetupException(problem);
       }
       return uri;
     } catch (URISyntaxException e) {
-      throw CommandException.usage(problem);
+      throw new S3SetupException(problem);
     }
   }
 }

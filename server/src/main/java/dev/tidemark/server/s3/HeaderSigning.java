@@ -1,4 +1,4 @@
-package dev.tidemark.cli.s3;
+package dev.tidemark.server.s3;
 
 import java.util.concurrent.CompletableFuture;
 import software.amazon.awssdk.http.auth.aws.scheme.AwsV4AuthScheme;

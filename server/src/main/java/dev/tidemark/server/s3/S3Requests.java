@@ -1,14 +1,11 @@
-package dev.tidemark.cli.s3;
+package dev.tidemark.server.s3;
 
-import dev.tidemark.cli.common.FailureText;
-import dev.tidemark.cli.common.TextTable;
 import dev.tidemark.env.ObjectStore;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -26,8 +23,6 @@ final class S3Requests {
   private static final long FIRST_BACKOFF_MS = 100;
   private static final long MAX_BACKOFF_MS = 4_000;
   private static final long NOTICE_NS = 5_000_000_000L;
-  private static final long MIN_SILENCE_MS = 3_000;
-  private static final long MAX_SILENCE_MS = 30_000;
   private static final Set<Integer> RETRIABLE_STATUSES = Set.of(408, 409, 429, 500, 502, 503, 504);
   private static final Set<String> RETRIABLE_CODES =
       Set.of("RequestTimeout", "BadDigest", "IncompleteBody");
@@ -52,12 +47,6 @@ final class S3Requests {
   S3Requests(S3Location location, S3Config config) {
     this.location = location;
     this.config = config;
-  }
-
-  /** How long one attempt may move no byte. */
-  static Duration maxSilence(Duration timeout) {
-    return Duration.ofMillis(
-        Math.max(MIN_SILENCE_MS, Math.min(MAX_SILENCE_MS, timeout.toMillis() / 2)));
   }
 
   @SuppressWarnings("EnumOrdinal") // an index that is never stored
@@ -89,13 +78,15 @@ final class S3Requests {
         if (Thread.currentThread().isInterrupted()) {
           throw new InterruptedIOException(action + ": interrupted");
         }
-        String problem = TextTable.escape(action + ": " + reason(e));
+        String problem = Causes.oneLine(action + ": " + reason(e));
         long waitedNs = System.nanoTime() - startNs;
         if (e instanceof AwsServiceException denial && denial.statusCode() == 403) {
           throw new ObjectStore.DeniedException(problem, e);
         } else if (!isRetriable(e) || waitedNs >= config.timeout().toNanos()) {
           throw new IOException(problem, e);
-        } else if (waitedNs >= NOTICE_NS && !isWaiting.getAndSet(true)) {
+        } else if (config.caller() == S3Caller.COMMAND
+            && waitedNs >= NOTICE_NS
+            && !isWaiting.getAndSet(true)) {
           System.err.println("Waiting: " + problem + ".");
         }
         pause(ThreadLocalRandom.current().nextLong(backoffMs / 2, backoffMs));
@@ -144,12 +135,13 @@ final class S3Requests {
       cause = cause.getCause();
     }
     if (cause instanceof SSLHandshakeException) {
-      return FailureText.clause(cause)
-          + "; if a private CA has signed its certificate, pass that with --s3-ca-file";
+      return Causes.clause(cause)
+          + "; if a private CA has signed its certificate, pass that with "
+          + config.nameOf("ca-file");
     }
     return cause instanceof UnknownHostException
         ? "the host " + cause.getMessage() + " is unknown"
-        : FailureText.clause(cause);
+        : Causes.clause(cause);
   }
 
   /** Some of the store's own texts repeat the request's headers, which may hold a token. */
@@ -161,10 +153,13 @@ final class S3Requests {
       case "ExpiredToken", "InvalidToken" -> "the session token is wrong or has expired";
       case "AccessDenied" -> "the credentials do not allow this: " + textOf(response);
       case "NoSuchKey" ->
-          "there is no such object; if --s3-endpoint names the bucket, leave that out";
+          "there is no such object; if %s names the bucket, leave that out"
+              .formatted(config.nameOf("endpoint"));
       case "RequestTimeTooSkewed" -> "this machine's clock differs too much from the store's";
       case "PermanentRedirect", "AuthorizationHeaderMalformed" ->
-          "the bucket is not in the --s3-region "
+          "the bucket is not in the "
+              + config.nameOf("region")
+              + " "
               + config.region()
               + response
                   .awsErrorDetails()
