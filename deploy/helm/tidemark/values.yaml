@@ -87,6 +87,18 @@ rack:
   # A pod's broker.rack is this label of its node, such as topology.kubernetes.io/zone. It needs a ClusterRole.
   nodeLabel: ""
 
+# The bucket in which topics with remote.storage.enable keep their history (docs/run/tiered-storage.md).
+tieredStorage:
+  # s3://BUCKET/PREFIX; no tiered storage if empty.
+  url: ""
+  # Amazon S3 needs the region, and any other store the endpoint.
+  region: ""
+  endpoint: ""
+  # A secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. New keys in it need no restart.
+  secretName: ""
+  # In place of the secret, the role of serviceAccount or of the machine: web-identity, container or instance.
+  credentials: ""
+
 # A CronJob that backs up the cluster (docs/run/backup.md). claimName, env and resources also apply to a restore.
 backup:
   # Such as s3://BUCKET/PREFIX, or /backups/main with claimName; no backups if empty.

@@ -16,6 +16,7 @@ VALID = {
     "tls": {"secretName": "tls"},
     "scram": {"secretName": "users"},
 }
+BUCKET = {"url": "s3://b/history", "region": "eu-west-1", "secretName": "keys"}
 PLAINTEXT = {"plaintext": True, "tls": {}, "scram": {}}
 
 
@@ -87,6 +88,12 @@ class ChartTest(unittest.TestCase):
                 "restrict nothing",
             ),
             ({"backup": {"to": "/backups/main"}}, "claimName"),
+            ({"tieredStorage": {**BUCKET, "url": ""}}, "names no bucket"),
+            ({"tieredStorage": {**BUCKET, "url": "b/x"}}, "b/x"),
+            ({"tieredStorage": {**BUCKET, "region": ""}}, "for another store"),
+            ({"tieredStorage": {**BUCKET, "secretName": ""}}, "set either"),
+            ({"tieredStorage": {**BUCKET, "credentials": "instance"}}, "set either"),
+            ({"tieredStorage": BUCKET, "backup": {"to": "s3://b"}}, "overlap"),
             ({"metrics": {"enabled": True}}, "needs a login"),
             (
                 {"rack": {"nodeLabel": "a"}, "config": {"broker.rack": "a"}},
@@ -175,6 +182,26 @@ class ChartTest(unittest.TestCase):
             )
             ports = [port["port"] for port in release["Service"]["spec"]["ports"]]
             self.assertEqual(8081 in ports, enabled)
+
+    def test_the_bucket_takes_keys_from_a_secret_that_may_be_missing(self) -> None:
+        release = render(tieredStorage=BUCKET, backup={"to": "s3://b/history-backups"})
+        config = release["ConfigMap"]["data"]["a-tidemark-0.properties"]
+        self.assertIn("tidemark.remote.url=s3://b/history\n", config)
+        self.assertIn("tidemark.remote.key.file=/etc/tidemark/bucket\n", config)
+        pod = release["StatefulSet"]["spec"]["template"]["spec"]
+        volume = next(one for one in pod["volumes"] if one["name"] == "bucket")
+        self.assertEqual(volume["secret"]["secretName"], "keys")
+        self.assertTrue(volume["secret"]["optional"])
+        self.assertIn("/etc/tidemark/bucket", str(pod["containers"][0]["volumeMounts"]))
+        self.assertNotIn("tidemark.remote", str(render()["ConfigMap"]))
+
+    def test_the_bucket_takes_the_role_of_a_service_account(self) -> None:
+        role = {**BUCKET, "secretName": "", "credentials": "web-identity"}
+        self.assertIn("service account", helm("template", tieredStorage=role).stderr)
+        release = render(tieredStorage=role, serviceAccount={"annotations": {"a": "b"}})
+        config = release["ConfigMap"]["data"]["a-tidemark-0.properties"]
+        self.assertIn("tidemark.remote.credentials=web-identity\n", config)
+        self.assertNotIn("key.file", config)
 
     def test_an_old_image_gets_no_hooks_and_the_probe_that_it_has(self) -> None:
         for tag, path in (("0.2.0", "/readyz"), ("", "/syncz"), ("0.20.0", "/syncz")):

@@ -27,6 +27,16 @@
 {{- if .Values.schemas.enabled }}
 {{- $_ := set $configs "tidemark.schemas.listener" "0.0.0.0:8081" }}
 {{- end }}
+{{- if .Values.tieredStorage.url }}
+{{- range $key, $value := pick .Values.tieredStorage "url" "region" "endpoint" "credentials" }}
+{{- if $value }}
+{{- $_ := set $configs (printf "tidemark.remote.%s" $key) $value }}
+{{- end }}
+{{- end }}
+{{- if .Values.tieredStorage.secretName }}
+{{- $_ := set $configs "tidemark.remote.key.file" "/etc/tidemark/bucket" }}
+{{- end }}
+{{- end }}
 {{- if .Values.external.type }}
 {{- $_ := set $configs "listener.security.protocol.map" (printf "%s,EXTERNAL:%s" (get $configs "listener.security.protocol.map") (ternary "PLAINTEXT" "SASL_SSL" .Values.plaintext)) }}
 {{- end }}

@@ -44,7 +44,7 @@ defaults for the values that were added since.
 */}}
 {{- define "tidemark.values" -}}
 {{- $isReused := not (and (hasKey .Values "trial") (hasKey .Values "restore")) }}
-{{- range $key, $defaults := dict "hooks" dict "apply" dict "external" dict "rack" dict "backup" dict "restore" dict "schemas" dict "metrics" dict "serviceAccount" dict
+{{- range $key, $defaults := dict "hooks" dict "apply" dict "external" dict "rack" dict "tieredStorage" dict "backup" dict "restore" dict "schemas" dict "metrics" dict "serviceAccount" dict
   "podSecurityContext" (dict "runAsNonRoot" true "runAsUser" 1000 "runAsGroup" 1000 "fsGroup" 1000 "fsGroupChangePolicy" "OnRootMismatch" "seccompProfile" (dict "type" "RuntimeDefault"))
   "securityContext" (dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true "capabilities" (dict "drop" (list "ALL"))) }}
 {{- $given := get $.Values $key }}

@@ -36,6 +36,9 @@ securityContext: {{- toYaml .Values.securityContext | nindent 2 }}
 {{- if not .Values.plaintext }}
 - { name: tls, mountPath: /etc/tidemark/tls, readOnly: true }
 {{- end }}
+{{- if .Values.tieredStorage.secretName }}
+- { name: bucket, mountPath: /etc/tidemark/bucket, readOnly: true }
+{{- end }}
 {{- with .Values.extraVolumeMounts }}
 {{ toYaml . }}
 {{- end }}

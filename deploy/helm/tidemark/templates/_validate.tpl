@@ -56,6 +56,23 @@
 {{- if and .Values.metrics.enabled (not .Values.plaintext) (not .Values.metrics.secretName) (ne (toString (get .Values.config "tidemark.http.public.metrics")) "true") }}
 {{- fail "Prometheus needs a login; set metrics.secretName to a secret with a username and a password" }}
 {{- end }}
+{{- with .Values.tieredStorage }}
+{{- if and (not .url) (or .region .endpoint .secretName .credentials) }}
+{{- fail "tieredStorage names no bucket; set tieredStorage.url to s3://BUCKET/PREFIX" }}
+{{- end }}
+{{- if and .url (not (or .region .endpoint)) }}
+{{- fail "set tieredStorage.region for Amazon S3, or tieredStorage.endpoint for another store" }}
+{{- end }}
+{{- if and .url (eq (not .secretName) (not .credentials)) }}
+{{- fail "set either tieredStorage.secretName to a secret with the bucket's keys, or tieredStorage.credentials to web-identity, container or instance" }}
+{{- end }}
+{{- if and (has .credentials (list "web-identity" "container")) (not (include "tidemark.serviceAccount" $)) }}
+{{- fail (printf "tieredStorage.credentials=%s takes the role of a service account; set serviceAccount.annotations, .create or .name" .credentials) }}
+{{- end }}
+{{- if and .url $.Values.backup.to (or (hasPrefix (printf "%s/" (trimSuffix "/" .url)) (printf "%s/" $.Values.backup.to)) (hasPrefix (printf "%s/" (trimSuffix "/" $.Values.backup.to)) (printf "%s/" .url))) }}
+{{- fail "tieredStorage.url and backup.to overlap; give each a prefix of its own" }}
+{{- end }}
+{{- end }}
 {{- range $key, $target := dict "backup.to" .Values.backup.to "restore.from" .Values.restore.from }}
 {{- if and $target (not (hasPrefix "s3://" $target)) (not (and $.Values.backup.claimName (hasPrefix "/backups/" (printf "%s/" $target)))) }}
 {{- fail (printf "%s must be s3://BUCKET/PREFIX, or a directory in /backups with backup.claimName" $key) }}

@@ -140,6 +140,10 @@ spec:
         - { name: tls, secret: { secretName: {{ .Values.tls.secretName | quote }}, defaultMode: 288 } }
         - { name: scram, secret: { secretName: {{ .Values.scram.secretName | quote }}, defaultMode: 288 } }
         {{- end }}
+        {{- with .Values.tieredStorage.secretName }}
+        # Optional, because a pod must serve its local records even without the bucket's keys.
+        - { name: bucket, secret: { secretName: {{ . | quote }}, defaultMode: 288, optional: true } }
+        {{- end }}
         {{- if .Values.rack.nodeLabel }}
         - name: api
           projected:

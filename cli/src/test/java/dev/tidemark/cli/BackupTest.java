@@ -3,6 +3,7 @@ package dev.tidemark.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.tidemark.logdir.RestoredMarker;
 import dev.tidemark.server.node.BrokerProcess;
 import java.io.IOException;
 import java.io.InputStream;
@@ -110,6 +111,19 @@ class BackupTest {
     assertThat(Files.getLastModifiedTime(segment(work, "one", "two")).toMillis())
         .isEqualTo(Files.getLastModifiedTime(segment(original, "one", "two")).toMillis());
     requireRecords();
+  }
+
+  @Test
+  void aRestoreMarksEachLogDirectoryAndABackupLeavesTheMarkerOut() throws Exception {
+    restore().requireSuccess();
+    Path second = work.resolve("second");
+    run("backup", "--config", config(work), "--to", second).requireSuccess();
+
+    assertThat(work.resolve("one").resolve(RestoredMarker.NAME)).exists();
+    assertThat(work.resolve("two").resolve(RestoredMarker.NAME)).exists();
+    try (Stream<Path> files = Files.walk(second)) {
+      assertThat(files).noneMatch(file -> file.endsWith(RestoredMarker.NAME));
+    }
   }
 
   @Test

@@ -27,6 +27,7 @@ public final class NodeCheck {
   public static void requireCredentials(BrokerConfig config) throws InterruptedException {
     NodeTls unusedTls = new NodeTls(config);
     NodeLinks unusedLinks = new NodeLinks(config);
+    NodeStores.of(config).close();
     NodeSasl sasl = new NodeSasl(config, 1);
     try {
       sasl.open();

@@ -82,7 +82,12 @@ final class S3Credentials {
     Path file = requireNonNull(config.keyFile());
     String text;
     try {
+      if (Files.isDirectory(file)) {
+        return keys(filesIn(file), file.toString(), "give each a file of its name");
+      }
       text = new String(Files.readAllBytes(file), UTF_8);
+    } catch (S3SetupException e) {
+      throw e;
     } catch (IOException e) {
       throw new S3SetupException(
           Causes.clause(FileOperationException.of("read", file, e))
@@ -109,6 +114,20 @@ final class S3Credentials {
         sections.isEmpty() || sections.contains(profile)
             ? "give each a line NAME=VALUE, at the top or in " + profile
             : "set AWS_PROFILE to one of its sections: " + String.join(", ", sections));
+  }
+
+  /** Kubernetes mounts a Secret as a file for each key. */
+  private static Map<String, String> filesIn(Path directory) throws IOException {
+    // A renewed Secret replaces this link at once, so that both keys are of the same version.
+    Path current = directory.resolve("..data");
+    Path version = Files.isDirectory(current) ? current.toRealPath() : directory;
+    Map<String, String> values = new HashMap<>();
+    for (String name : List.of(KEY_ID, SECRET, TOKEN)) {
+      if (Files.exists(version.resolve(name))) {
+        values.put(name, new String(Files.readAllBytes(version.resolve(name)), UTF_8));
+      }
+    }
+    return values;
   }
 
   /** Removes a comment after the value, and the quotes around it. */

@@ -155,6 +155,18 @@ class S3CredentialsTest {
   }
 
   @Test
+  void aMountedSecretHasAFileForEachKey() throws Exception {
+    Path secret = Files.createDirectory(dir.resolve("secret"));
+    Files.writeString(secret.resolve("AWS_ACCESS_KEY_ID"), "mounted\n");
+    assertThatThrownBy(() -> send("--s3-key-file", "" + secret))
+        .hasMessageEndingWith("give each a file of its name");
+
+    Files.writeString(secret.resolve("AWS_SECRET_ACCESS_KEY"), "s");
+
+    assertThat(send("--s3-key-file", "" + secret).getFirst("Authorization")).contains("=mounted/");
+  }
+
+  @Test
   void aPrivateAuthorityIsTrustedOnlyFromItsFile() throws Exception {
     env.putAll(Map.of("AWS_ACCESS_KEY_ID", "id", "AWS_SECRET_ACCESS_KEY", "s"));
     store.close();
