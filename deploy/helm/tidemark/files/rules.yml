@@ -1,6 +1,6 @@
 # Recording and alerting rules. They expect one Prometheus job per cluster.
 groups:
-  # One alert per cause, as `tidemark doctor` and the dashboard show them. The value 1 marks the worst.
+  # One alert per cause, as `tidemark doctor` and the console show them. The value 1 marks the worst.
   - name: tidemark-findings
     rules:
       - alert: TidemarkFinding

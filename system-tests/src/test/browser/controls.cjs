@@ -9,7 +9,7 @@ withPage(url.split("#")[0], async (page) => {
   const { press, shows, look } = userOf(page);
   const orders = "[data-key=orders-0]";
 
-  await shows("#tour", "open the dashboard address");
+  await shows("#tour", "open the console address");
   assert.equal(await page.getByRole("button", { name: "Kill" }).count(), 0);
   await page.goto(url);
 

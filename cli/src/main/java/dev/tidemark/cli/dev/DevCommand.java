@@ -25,7 +25,7 @@ public final class DevCommand implements Callable<Integer> {
       names = "--http-port",
       paramLabel = "PORT",
       description =
-          "The first broker's port for the HTTP API and the dashboard. Default: "
+          "The first broker's port for the HTTP API and the console. Default: "
               + DevHttp.DEFAULT_PORT
               + ", or any free port if that is taken or --port is changed.")
   @Nullable Integer httpPort;

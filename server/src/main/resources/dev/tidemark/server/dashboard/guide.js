@@ -18,7 +18,7 @@ export function showTours({ controls, cluster }) {
   else if (controls === "locked")
     render(
       byId("tour"),
-      h("small", "For buttons and guided tours, open the dashboard address that tidemark dev printed."),
+      h("small", "For buttons and guided tours, open the console address that tidemark dev printed."),
     );
   else if (cluster.brokers.length < 3) render(byId("tour"), h("small", "The guided tours need three brokers."));
   else draw();

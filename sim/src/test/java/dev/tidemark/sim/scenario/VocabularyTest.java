@@ -42,7 +42,7 @@ class VocabularyTest {
 
   @Test
   void theReferenceListsEveryPattern() throws IOException {
-    String reference = Files.readString(Path.of("..", "docs", "develop/scenarios.md"));
+    String reference = Files.readString(Path.of("..", "docs", "reference/scenario-steps.md"));
     List<String> missing =
         Vocabulary.patterns().stream()
             .filter(pattern -> !reference.contains("`" + pattern + "`"))

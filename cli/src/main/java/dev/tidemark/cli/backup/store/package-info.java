@@ -1,4 +1,4 @@
-/** The files of online backups. docs/run/backup.md describes the format. */
+/** The files of online backups. docs/internals/backups.md describes the format. */
 @NullMarked
 package dev.tidemark.cli.backup.store;
 
