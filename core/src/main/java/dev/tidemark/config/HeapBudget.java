@@ -55,6 +55,13 @@ public record HeapBudget(long maxBytes) {
         : cap(SupportedConfigs.TIDEMARK_REPLICA_FETCH_BUFFER_BYTES, configured, maxBytes / 4);
   }
 
+  /** Held only while history is read. Beyond 256 MiB, more would not read faster. */
+  public long remoteCacheBytes(long configured) {
+    return configured < 0
+        ? Math.min(256 << 20, maxBytes / 8)
+        : cap(RemoteConfigs.CACHE_BYTES, configured, maxBytes / 4);
+  }
+
   long dedupeBufferBytes() {
     return maxBytes / 4;
   }

@@ -55,6 +55,8 @@ public final class RemoteConfigs {
           KMS_KEY,
           ConfigDefinition.ofLong("log.local.retention.ms", -2L, -2),
           ConfigDefinition.ofLong("log.local.retention.bytes", -2L, -2),
+          ConfigDefinition.ofLong("log.remote.copy.lag.ms", 0L, -1),
+          ConfigDefinition.ofLong("log.remote.copy.lag.bytes", -1L, -1),
           TASK_INTERVAL_MS,
           OBJECT_BYTES,
           CACHE_BYTES,

@@ -4,6 +4,7 @@ import dev.tidemark.controller.broker.BrokerRemoval;
 import dev.tidemark.controller.broker.DirectoryAssignment;
 import dev.tidemark.controller.broker.IsrAlteration;
 import dev.tidemark.controller.broker.ProducerIdBlocks;
+import dev.tidemark.controller.broker.TierAlteration;
 import dev.tidemark.controller.config.AclChanges;
 import dev.tidemark.controller.config.ConfigAlteration;
 import dev.tidemark.controller.config.ConfigEffects;
@@ -293,7 +294,12 @@ public final class Controller {
   public void alterPartition(
       AlterPartitionRequestData request, Reply<AlterPartitionResponseData> reply) {
     loop.decideForBroker(
-        request.brokerId(), current -> IsrAlteration.decide(current, context, request), reply);
+        request.brokerId(),
+        current ->
+            TierAlteration.isRequested(request)
+                ? TierAlteration.decide(current, request)
+                : IsrAlteration.decide(current, context, request),
+        reply);
   }
 
   /** Records the log directories of a broker's replicas; fails with STALE_BROKER_EPOCH. */

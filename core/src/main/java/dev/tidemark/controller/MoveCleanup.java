@@ -7,6 +7,7 @@ import dev.tidemark.controller.loop.DecisionLoop;
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Timers;
 import dev.tidemark.metadata.MoveKeys;
+import dev.tidemark.metadata.TierMarks;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -49,7 +50,7 @@ final class MoveCleanup {
   }
 
   void onCommitted(MetadataDelta delta) {
-    if (delta.configsDelta() != null || delta.clusterDelta() != null) {
+    if (TierMarks.changesOtherConfigs(delta) || delta.clusterDelta() != null) {
       schedule();
     }
   }

@@ -2,7 +2,9 @@ package dev.tidemark.controller;
 
 import dev.tidemark.controller.decision.MetadataReplay;
 import dev.tidemark.controller.member.Member;
+import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.ReplacedDirectories;
+import dev.tidemark.metadata.TierMarks;
 import dev.tidemark.quorum.MetadataReplacement;
 import dev.tidemark.quorum.QuorumVoter;
 import dev.tidemark.quorum.StoredMetadata;
@@ -80,6 +82,10 @@ public final class QuorumRecovery {
           record ->
               record.message() instanceof ConfigRecord config
                   && config.name().equals(ReplacedDirectories.key(self.nodeId())));
+    }
+    // The old cluster may still run, and this one's marks may be outdated.
+    if (ClusterFeatures.hasUpgradedFormat(image)) {
+      records.addAll(TierMarks.disown(image));
     }
     records.removeIf(record -> record.message() instanceof ProducerIdsRecord);
     long nextProducerId = Math.max(0, image.producerIds().nextProducerId()) + ID_GAP;

@@ -64,9 +64,12 @@ public final class ShardCut {
     return noted;
   }
 
-  private static CutRange rangeOf(PartitionLeader leader, long endOffset) {
+  private CutRange rangeOf(PartitionLeader leader, long endOffset) {
     return new CutRange(
-        leader.log().id(), leader.leaderEpoch(), leader.log().logStartOffset(), endOffset);
+        leader.log().id(),
+        leader.leaderEpoch(),
+        partitions.clientLog(leader).startOffset(),
+        endOffset);
   }
 
   private void endHold() {

@@ -8,6 +8,7 @@ import dev.tidemark.log.epoch.EpochEnd;
 import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
+import dev.tidemark.tier.ClientLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,8 @@ public final class Positions {
   private Positions() {}
 
   /** Verifies a token against the first committed batch at or after its offset. */
-  public static TokenVerdict verify(Position token, PartitionReplica replica) throws IOException {
+  public static TokenVerdict verify(Position token, ClientLog client) throws IOException {
+    PartitionReplica replica = client.replica();
     PartitionLog log = replica.log();
     if (!token.topicId().equals(log.id().topicId())
         && !replica.link().origins().contains(token.topicId())) {
@@ -32,6 +34,15 @@ public final class Positions {
     }
     int epoch = token.leaderEpoch();
     long highWatermark = replica.highWatermark();
+    long first = Math.max(token.offset(), client.startOffset());
+    if (client.isHistory(first) && epoch <= replica.recordEpochAt(log.logEndOffset())) {
+      if (client.epochForOffset(first) == epoch) {
+        return TokenVerdict.VERIFIED;
+      }
+      boolean isReplaced =
+          first == token.offset() || log.epochs().epochForOffset(token.offset()) > epoch;
+      return isReplaced ? TokenVerdict.LOST : TokenVerdict.EXPIRED;
+    }
     BatchHeader batch = firstBatch(log, token.offset(), highWatermark);
     if (batch != null && batch.leaderEpoch() == epoch) {
       // The same leader wrote this batch and, at or before it, the token's record, so that record
@@ -60,8 +71,12 @@ public final class Positions {
   }
 
   /** The position of the record at {@code offset}, or null if the log has no batch there. */
-  public static @Nullable Position at(PartitionReplica replica, long offset) throws IOException {
+  public static @Nullable Position at(ClientLog client, long offset) throws IOException {
+    PartitionReplica replica = client.replica();
     PartitionLog log = replica.log();
+    if (client.isHistory(offset)) {
+      return position(log, offset, client.epochForOffset(offset));
+    }
     if (offset < log.logStartOffset()) {
       return null;
     }

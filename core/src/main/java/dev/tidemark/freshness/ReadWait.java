@@ -95,7 +95,7 @@ public final class ReadWait {
   }
 
   /** Runs the attempt in a later event, so that it does not re-enter the replica. */
-  void wake() {
+  public void wake() {
     if (!waking) {
       gates.shard.execute(
           () -> {

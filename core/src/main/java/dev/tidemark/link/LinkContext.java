@@ -3,6 +3,7 @@ package dev.tidemark.link;
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.common.LogId;
 import dev.tidemark.replica.fetch.ReplicaFetcherConfig;
+import dev.tidemark.tier.Tiers;
 import java.util.Map;
 
 /**
@@ -17,4 +18,5 @@ record LinkContext(
     ReplicaFetcherConfig fetching,
     LinkDialers dialers,
     EpochRequests epochs,
+    Tiers tiers,
     Map<LogId, MirrorTruncation.Attempt> truncations) {}

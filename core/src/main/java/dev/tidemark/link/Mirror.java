@@ -82,6 +82,7 @@ final class Mirror implements LeaderObserver {
   private @Nullable SourceBroker broker;
   private EpochComparison comparison;
   private final MirrorAppender appender;
+  private final MirrorHistory history;
   private final LegacyConversion conversion;
   private final SourceReadPoints points = new SourceReadPoints();
 
@@ -110,6 +111,7 @@ final class Mirror implements LeaderObserver {
     this.appender = new MirrorAppender(leader, partition, points::forgetHorizon);
     this.conversion = new LegacyConversion(log, source.context().shard().background());
     this.comparison = new EpochComparison(log, -1);
+    this.history = new MirrorHistory(leader, source.context().tiers());
   }
 
   PartitionLeader leader() {
@@ -283,7 +285,7 @@ final class Mirror implements LeaderObserver {
     if (comparison.isComplete()) {
       keptEndOffset = comparison.endOffset();
       mustRestart = false;
-      if (log.epochs().latestEpoch() < 0 && keptEndOffset > 0) {
+      if (log.epochs().latestEpoch() < 0 && keptEndOffset > 0 && !history.exists()) {
         transitionTo(State.LISTING);
       } else {
         readLastKeptBatch();
@@ -295,7 +297,7 @@ final class Mirror implements LeaderObserver {
     if (failsWith(error)) {
       return;
     }
-    boolean isEmpty = log.logStartOffset() == log.logEndOffset();
+    boolean isEmpty = log.logStartOffset() == log.logEndOffset() && !history.exists();
     if (startOffset <= fetchOffset() && !isEmpty) {
       failsWith(Errors.OFFSET_OUT_OF_RANGE); // the source's log has become shorter
       return;
@@ -428,8 +430,18 @@ final class Mirror implements LeaderObserver {
       diverge(
           "The source has another batch at offset %d of %s."
               .formatted(keptEndOffset - 1, partition));
+    } else if (history.exists() && keptEndOffset < log.logStartOffset()) {
+      diverge(
+          "The source has lost %s from offset %d on, and the mirror has those records only in its bucket. Save them with 'tidemark consume' if you need them."
+              .formatted(partition, keptEndOffset));
     } else if (MirrorTruncation.isNeeded(leader, keptEndOffset)) {
-      stopIf(MirrorTruncation.tryTruncate(replica, leader, keptEndOffset, source.context()));
+      history.beforeTruncation(
+          keptEndOffset,
+          unlessChanged(
+              () ->
+                  stopIf(
+                      MirrorTruncation.tryTruncate(
+                          replica, leader, keptEndOffset, source.context()))));
     } else if (mustRestart) {
       restart();
     } else {
@@ -441,7 +453,20 @@ final class Mirror implements LeaderObserver {
 
   private void restart() {
     Probe.MIRROR_RESTARTS.reached();
-    MirrorTruncation.restartAt(replica, sourceStartOffset, source.context().epochs());
+    long offset = sourceStartOffset;
+    history.beforeRestart(
+        offset,
+        unlessChanged(
+            () -> MirrorTruncation.restartAt(replica, offset, source.context().epochs())));
+  }
+
+  private Runnable unlessChanged(Runnable action) {
+    Ticket ticket = ticket();
+    return () -> {
+      if (ticket.isValid() && !leader.isDraining()) {
+        action.run();
+      }
+    };
   }
 
   private void copy(@Nullable ByteBuffer records) {
@@ -460,8 +485,8 @@ final class Mirror implements LeaderObserver {
         stopIf(appender.append(requireNonNull(records), sourceEpoch, sourceHighWatermark));
       }
       long startOffset = Math.min(sourceStartOffset, leader.highWatermark());
-      if (state == State.COPYING && startOffset > log.logStartOffset()) {
-        leader.deleteRecordsBelow(startOffset);
+      if (state == State.COPYING) {
+        history.deleteBelow(startOffset);
       }
     } catch (SegmentRollingException e) {
       log.rolls().afterRoll(this::wakeBroker); // the records are fetched again

@@ -7,9 +7,11 @@ import dev.tidemark.membership.ControllerChannel;
 import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.metadata.TierMarks;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.fetch.ReplicaFetcherConfig;
+import dev.tidemark.tier.Tiers;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +36,11 @@ public final class Mirrors implements SourcePoints, MetadataListener {
 
   /** The broker's means to reach its controller and the sources. */
   public record Ports(
-      int nodeId, LongSupplier brokerEpoch, ControllerChannel controller, LinkDialers dialers) {}
+      int nodeId,
+      LongSupplier brokerEpoch,
+      ControllerChannel controller,
+      LinkDialers dialers,
+      Tiers tiers) {}
 
   /** The instance must listen to {@code view} before the listener that applies roles does. */
   public Mirrors(
@@ -47,7 +53,8 @@ public final class Mirrors implements SourcePoints, MetadataListener {
     EpochRequests epochs =
         new EpochRequests(ports.nodeId, ports.brokerEpoch, ports.controller, shard.timers());
     this.context =
-        new LinkContext(ports.nodeId, shard, fetching, ports.dialers, epochs, new HashMap<>());
+        new LinkContext(
+            ports.nodeId, shard, fetching, ports.dialers, epochs, ports.tiers, new HashMap<>());
     this.view = view;
     this.gates = gates;
     this.quotas = quotas;
@@ -77,7 +84,7 @@ public final class Mirrors implements SourcePoints, MetadataListener {
 
   @Override
   public void onMetadataUpdate(MetadataDelta delta, MetadataImage image) {
-    if (sources.isEmpty() || delta.configsDelta() == null) {
+    if (sources.isEmpty() || !TierMarks.changesOtherConfigs(delta)) {
       return;
     }
     Map<String, LinkConfig> links = LinkConfig.all(image);

@@ -219,7 +219,7 @@ public final class LogRetention {
   }
 
   private boolean appliesPolicy() {
-    return state.config().delete() && !state.config().isRestoring();
+    return state.config().delete() && !state.config().isRestoring() && !state.config().isTiered();
   }
 
   private boolean isTooLarge(long bytes) {
@@ -272,6 +272,9 @@ public final class LogRetention {
     }
     if (isBelowLogStart()) {
       return Long.MIN_VALUE;
+    }
+    if (config.isTiered()) {
+      return Long.MAX_VALUE;
     }
     long rest = state.segments.sizeInBytes() - oldest.size();
     if (config.delete() && config.retentionBytes() >= 0 && rest >= config.retentionBytes()) {

@@ -5,6 +5,7 @@ import dev.tidemark.protocol.field.RestoreField;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
@@ -180,7 +181,8 @@ public final class ClusterFeatures {
     if (key.equals(RestoreField.CONFIG)) {
       return FIRST_LEVEL_WITH_RESTORES;
     }
-    if (key.equals(SchemasTopic.MANAGED)) {
+    if (key.equals(SchemasTopic.MANAGED)
+        || key.equals(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG)) {
       return UPGRADED_FORMAT_LEVEL;
     }
     return TopicLink.isLinkKey(key) ? LINKS_LEVEL : READ_CONTRACTS_LEVEL;

@@ -94,12 +94,6 @@ public final class ConfigRules {
     } catch (ConfigException | InvalidConfigurationException e) {
       throw new RejectedException(Errors.INVALID_CONFIG, String.valueOf(e.getMessage()));
     }
-    if (Boolean.parseBoolean(proposed.get(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG))) {
-      throw new RejectedException(
-          Errors.INVALID_CONFIG,
-          TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG
-              + " cannot be enabled: tiered storage is not supported.");
-    }
   }
 
   private static void checkBroker(
@@ -149,7 +143,7 @@ public final class ConfigRules {
       throw new RejectedException(
           Errors.INVALID_REQUEST,
           key
-              + " cannot be set: tiered storage and plugins are not supported, and security keys belong in server.properties. Key stores and trust stores are reloaded when their files change.");
+              + " cannot be set: plugins are not supported, and the keys of security and remote storage belong in server.properties. Key stores and trust stores are reloaded when their files change.");
     }
     if (fixed) {
       throw new RejectedException(

@@ -1,6 +1,7 @@
 package dev.tidemark.metadata;
 
 import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.log.common.TierConfig;
 import dev.tidemark.protocol.field.RestoreField;
 import java.util.HashMap;
 import java.util.List;
@@ -119,6 +120,7 @@ public record EffectiveTopicConfig(
     addLog(
         all, TopicConfig.FILE_DELETE_DELAY_MS_CONFIG, (l, v) -> l.withFileDeleteDelayMs(toLong(v)));
     addLog(all, RestoreField.CONFIG, LogConfig::withRestoreId);
+    TierConfig.KEYS.forEach(key -> addLog(all, key, (l, v) -> l.withTier(l.tier().with(key, v))));
     return Map.copyOf(all);
   }
 

@@ -15,6 +15,7 @@ import dev.tidemark.freshness.LeadershipProof;
 import dev.tidemark.logdir.LogDirIdentity;
 import dev.tidemark.logdir.LogDirectories;
 import dev.tidemark.logdir.LogDirectory;
+import dev.tidemark.logdir.RestoredMarker;
 import dev.tidemark.membership.BrokerLifecycle;
 import dev.tidemark.metadata.RandomIds;
 import dev.tidemark.monitor.ReplicationMonitor;
@@ -320,6 +321,9 @@ public final class Broker {
     List<LogDirectory> logDirs = new ArrayList<>();
     for (int i = 0; i < directories.size(); i++) {
       LogDirectories.migrate(directories.get(i), identities.get(i));
+      if (RestoredMarker.isIn(directories.get(i))) {
+        dataShards.restored().add(directories.get(i));
+      }
       logDirs.add(LogDirectory.load(directories.get(i), identities.get(i).directoryId(), bootId));
     }
     for (LogDirectory logDir : logDirs) {

@@ -7,11 +7,14 @@ import dev.tidemark.api.CoordinatorProofs;
 import dev.tidemark.api.ServingLease;
 import dev.tidemark.config.AuthorizerConfigs;
 import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.config.RemoteConfigs;
 import dev.tidemark.config.ReplicationConfig;
 import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.cut.ShardCut;
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.Dialer;
+import dev.tidemark.env.Directory;
+import dev.tidemark.env.ObjectStores;
 import dev.tidemark.env.Shard;
 import dev.tidemark.freshness.LeadershipProof;
 import dev.tidemark.freshness.ReadGates;
@@ -20,6 +23,7 @@ import dev.tidemark.link.LinkQuotas;
 import dev.tidemark.link.Mirrors;
 import dev.tidemark.log.common.LogId;
 import dev.tidemark.membership.ClusterPartitionCalls;
+import dev.tidemark.membership.ControllerChannel;
 import dev.tidemark.membership.LeaseOrRounds;
 import dev.tidemark.membership.LedPartitionCalls;
 import dev.tidemark.membership.ShardStatus;
@@ -51,9 +55,13 @@ import dev.tidemark.shard.ShardCalls;
 import dev.tidemark.share.ShareContext;
 import dev.tidemark.share.SharePartitions;
 import dev.tidemark.share.ShareStats;
+import dev.tidemark.tier.Tiers;
+import dev.tidemark.tier.leader.TierUpkeep;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,6 +102,8 @@ final class DataShard {
       ClientQuotas quotas,
       SharedThrottles throttles,
       LinkQuotas linkQuotas,
+      ObjectStores stores,
+      List<Directory> restored,
       Supplier<Handlers> services,
       Consumer<String> fatalErrorHandler) {}
 
@@ -105,6 +115,7 @@ final class DataShard {
       ShardMembership membership,
       Replication replication,
       Mirrors mirrors,
+      TierUpkeep tiering,
       ShardStorage storage,
       ServingLease lease,
       ShardPartitions partitions,
@@ -187,10 +198,12 @@ final class DataShard {
             partitions::forEachLeader,
             connections::closeAll,
             shards));
+    TierUpkeep tiering = tiering(membership, calls);
+    replication.setLeaderCheck(tiering::onLeading);
     ReadGates gates = gates(membership, replication);
     Mirrors mirrors =
         new Mirrors(
-            new Mirrors.Ports(nodeId, brokerEpoch, membership, linkDialers),
+            new Mirrors.Ports(nodeId, brokerEpoch, membership, linkDialers, partitions.tiers()),
             shard,
             view,
             gates,
@@ -221,15 +234,46 @@ final class DataShard {
             new CoordinatorProofs(router, view, shard.inApplicationTime().clock()));
 
     view.addListener(lease); // must follow the listener that applies roles
+    view.addListener(tiering); // as must this one
     wired =
         new Wired(
             membership,
             replication,
             mirrors,
+            tiering,
             storage,
             lease,
             owned(gates, replication),
             new ShardCut(partitions, replication.cutHold(), shard));
+  }
+
+  private TierUpkeep tiering(ControllerChannel controller, LedPartitionCalls calls) {
+    Tiers.Ports ports =
+        new Tiers.Ports(
+            node.membership.clusterId(),
+            node.stores,
+            new EffectiveConfigs(config.nodeId(), config.texts()),
+            (request, timeoutMs, handler) ->
+                controller.send(
+                    ApiKeys.ALTER_PARTITION,
+                    request
+                        .setBrokerId(config.nodeId())
+                        .setBrokerEpoch(node.membership.brokerEpoch()),
+                    timeoutMs,
+                    handler));
+    long cacheBytes = config.heap().remoteCacheBytes(config.get(RemoteConfigs.CACHE_BYTES));
+    partitions.setTiers(new Tiers(shard, view, ports, cacheBytes / shards.placement().count()));
+    TierUpkeep upkeep =
+        new TierUpkeep(
+            shard,
+            config,
+            view,
+            partitions,
+            calls,
+            node.restored,
+            (id, offset) -> storage().scrubber().suspect(id, offset));
+    partitions.tiers().setUpkeep(upkeep);
+    return upkeep;
   }
 
   private ReadGates gates(LeadershipProof leadership, Replication replication) {
@@ -279,6 +323,7 @@ final class DataShard {
                         .verify(id, producerId, epoch, written, mode, result),
                 done,
                 ShardCalls::rethrow));
+    wired().tiering.start();
     monitor.watch(view, storage().scrubber(), storage().comparer(), storage().overdue(), mirrors());
   }
 
@@ -297,6 +342,7 @@ final class DataShard {
 
   void stop(Runnable done) {
     mirrors().stop();
+    wired().tiering.stop();
     storage().stop(shards.here() == 0 ? node.services.get()::stop : () -> {}, done);
   }
 

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.SupportedConfigs;
+import dev.tidemark.env.Directory;
 import dev.tidemark.env.Shard;
 import dev.tidemark.link.LinkQuotas;
 import dev.tidemark.logdir.LogDirectory;
@@ -17,6 +18,7 @@ import dev.tidemark.replica.fetch.QuotaWindow;
 import dev.tidemark.replication.SharedThrottles;
 import dev.tidemark.shard.ShardCalls;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.image.MetadataDelta;
@@ -43,6 +45,7 @@ final class DataShards {
   private final Consumer<String> fatalErrorHandler;
   private final MetadataView view = new MetadataView();
   private volatile List<DataShard> all = List.of();
+  private final List<Directory> restored = new CopyOnWriteArrayList<>();
   private int count;
   private @Nullable Running running;
 
@@ -67,6 +70,11 @@ final class DataShards {
 
   ClockSkew clockSkew() {
     return clockSkew;
+  }
+
+  /** The log directories that an offline restore has marked. Callable on any thread. */
+  List<Directory> restored() {
+    return restored;
   }
 
   Shard first() {
@@ -141,6 +149,8 @@ final class DataShards {
                 config.get(SupportedConfigs.QUOTA_WINDOW_NUM)),
             new SharedThrottles(window, config.texts()),
             new LinkQuotas(window),
+            dialers.stores(),
+            restored,
             this::services,
             fatalErrorHandler);
     all =

@@ -1,5 +1,7 @@
 package dev.tidemark.partition;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.tidemark.log.ActiveLogs;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.ProducerLimit;
@@ -14,6 +16,8 @@ import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.replica.fetch.LedPartitions;
 import dev.tidemark.replica.stats.TopicStats;
 import dev.tidemark.shard.ShardPlacement.Share;
+import dev.tidemark.tier.ClientLog;
+import dev.tidemark.tier.Tiers;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.HashMap;
@@ -54,6 +58,7 @@ public final class Partitions implements LedPartitions {
   private boolean allChanged = true;
   private final MetadataView view;
   private LeaderProofs proofs = LeaderProofs.NOT_NEEDED;
+  private @Nullable Tiers tiers;
   private boolean hasRegistry;
 
   /**
@@ -108,6 +113,21 @@ public final class Partitions implements LedPartitions {
   /** Lets leaders serve clients only while they have a proof. */
   public void setProofs(LeaderProofs required) {
     proofs = required;
+  }
+
+  public void setTiers(Tiers access) {
+    tiers = access;
+  }
+
+  public Tiers tiers() {
+    return requireNonNull(tiers, "the shard has not started");
+  }
+
+  /** A replica's log with its history in the bucket, for this event. */
+  public ClientLog clientLog(PartitionReplica replica) {
+    return replica.log().config().isTiered()
+        ? tiers().clientLog(replica)
+        : ClientLog.local(replica);
   }
 
   public LeaderProofs proofs() {

@@ -117,14 +117,17 @@ public final class HostedReplica {
     if (after instanceof PartitionFollower follower) {
       Promotion.follow(follower, false);
       listener.onFollowing(follower);
-    } else if (after.link().isMirror()) {
+      return after;
+    }
+    listener.onLeading(this);
+    if (leader != null && after.link().isMirror()) {
       listener.onMirroring(this);
     }
-    return after;
+    return requireNonNull(role);
   }
 
   /**
-   * Ends the leader role of a mirror that must truncate, which only a follower can. The replica
+   * Ends the leader role of a replica that must truncate, which only a follower can. The replica
    * follows nobody until the metadata has a new leader epoch.
    */
   public PartitionFollower resignForTruncation() {

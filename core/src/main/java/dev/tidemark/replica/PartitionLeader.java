@@ -371,7 +371,7 @@ public final class PartitionLeader extends PartitionReplica {
   }
 
   /** Whether commits may have stopped for a full disk: this one, or a silent live follower's. */
-  boolean mayAwaitDiskSpace() {
+  public boolean mayAwaitDiskSpace() {
     return log().status().isOutOfSpace()
         || (isUnderMinIsr()
             && isrState.replicas().stream()

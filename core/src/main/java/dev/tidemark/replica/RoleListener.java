@@ -35,6 +35,9 @@ public interface RoleListener {
   /** The replica leads a mirror, possibly in the same leader epoch as before. */
   default void onMirroring(HostedReplica replica) {}
 
+  /** A leader has applied metadata, and has served nothing since. The listener may end its role. */
+  default void onLeading(HostedReplica replica) {}
+
   /** The replica has taken over the leadership from another broker. */
   default void onElected(LogId partition, ElectionLoss loss) {}
 }

@@ -49,6 +49,7 @@ final class ReplicaFetchers implements RoleListener {
   private final Map<PartitionFollower, Source> leaders = new LinkedHashMap<>();
   private Set<PartitionFollower> moving = new LinkedHashSet<>();
   private Consumer<HostedReplica> mirrors = replica -> {};
+  private Consumer<HostedReplica> leaderCheck = replica -> {};
   private boolean stopped;
 
   /** {@code elections} is notified when a follower becomes the leader. */
@@ -79,6 +80,15 @@ final class ReplicaFetchers implements RoleListener {
     moving.remove(follower);
     unassign(follower);
     stopIdleFetchers();
+  }
+
+  void setLeaderCheck(Consumer<HostedReplica> onLeading) {
+    leaderCheck = onLeading;
+  }
+
+  @Override
+  public void onLeading(HostedReplica replica) {
+    leaderCheck.accept(replica);
   }
 
   void setMirrors(Consumer<HostedReplica> onMirroring) {

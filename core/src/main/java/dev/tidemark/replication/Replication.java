@@ -180,6 +180,11 @@ public final class Replication {
     return fetchers;
   }
 
+  /** See {@link RoleListener#onLeading}. */
+  public void setLeaderCheck(Consumer<HostedReplica> onLeading) {
+    fetchers.setLeaderCheck(onLeading);
+  }
+
   /** Sets who fetches for the leaders of mirrors; see {@link RoleListener#onMirroring}. */
   public void setMirrors(Consumer<HostedReplica> onMirroring) {
     fetchers.setMirrors(onMirroring);

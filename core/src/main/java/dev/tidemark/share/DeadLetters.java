@@ -6,8 +6,10 @@ import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.Prefetch;
-import dev.tidemark.log.VerifiedReads;
 import dev.tidemark.log.common.LogOffsetOutOfRangeException;
+import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.tier.ClientLog;
+import dev.tidemark.tier.HistoryException;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -39,6 +41,7 @@ final class DeadLetters implements ShareGroupDLQManager {
   private record Queued(ShareGroupDLQRecordParameter range, CompletableFuture<Void> future) {}
 
   private final PartitionEvents events;
+  private final PartitionLeader leader;
   private final PartitionLog log;
   private final Supplier<ShareSettings> settings;
   private final ArrayDeque<Queued> queue = new ArrayDeque<>();
@@ -49,9 +52,10 @@ final class DeadLetters implements ShareGroupDLQManager {
   private boolean busy;
   private long nextWarningMs = Long.MIN_VALUE;
 
-  DeadLetters(PartitionEvents events, PartitionLog log, Supplier<ShareSettings> settings) {
+  DeadLetters(PartitionEvents events, PartitionLeader leader, Supplier<ShareSettings> settings) {
     this.events = events;
-    this.log = log;
+    this.leader = leader;
+    this.log = leader.log();
     this.settings = settings;
   }
 
@@ -92,11 +96,15 @@ final class DeadLetters implements ShareGroupDLQManager {
   private void copyFrom(long offset, int maxLetters, int failures) {
     MemoryRecords source;
     try {
+      ClientLog all = events.context().partitions().clientLog(leader);
       source =
           MemoryRecords.readableRecords(
-              VerifiedReads.batches(
-                  log,
-                  log.read(Math.max(offset, log.logStartOffset()), 1, true, log.logEndOffset())));
+              all.verifiedBatches(
+                  all.read(Math.max(offset, all.startOffset()), 1, true, log.logEndOffset())));
+    } catch (HistoryException e) {
+      Runnable unused =
+          e.whenWorthRetrying(() -> events.run(() -> copyFrom(offset, maxLetters, failures)));
+      return;
     } catch (LogOffsetOutOfRangeException e) {
       source = MemoryRecords.EMPTY;
     } catch (IOException e) {

@@ -156,7 +156,7 @@ final class LedSharePartition implements HighWatermarkListener {
             id.topicId(),
             stored,
             result -> close(errorFor(result.errorCode(), result.errorMessage())));
-    DeadLetters deadLetters = new DeadLetters(events, leader.log(), () -> settings);
+    DeadLetters deadLetters = new DeadLetters(events, leader, () -> settings);
     ShardSharePartition state =
         new ShardSharePartition(
             group,

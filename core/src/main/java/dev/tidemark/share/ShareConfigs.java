@@ -4,6 +4,7 @@ import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.GroupConfigs;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.metadata.TierMarks;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
@@ -72,7 +73,7 @@ public final class ShareConfigs implements MetadataListener {
 
   @Override
   public void onMetadataUpdate(MetadataDelta delta, MetadataImage image) {
-    if (delta.configsDelta() != null || delta.featuresDelta() != null) {
+    if (TierMarks.changesOtherConfigs(delta) || delta.featuresDelta() != null) {
       parsed.clear();
     }
   }

@@ -1,13 +1,13 @@
 package dev.tidemark.share;
 
 import dev.tidemark.env.Probe;
-import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.Prefetch;
-import dev.tidemark.log.VerifiedReads;
 import dev.tidemark.log.common.LogOffsetOutOfRangeException;
 import dev.tidemark.log.common.LogRead;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.share.GroupBudget.Holder;
+import dev.tidemark.tier.ClientLog;
+import dev.tidemark.tier.HistoryException;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Supplier;
@@ -84,6 +84,9 @@ final class ShareReader {
   long availableBytes(ShareSettings settings) {
     long offset = readableOffset(settings);
     try {
+      if (offset >= 0 && log().isHistory(offset)) {
+        return Integer.MAX_VALUE;
+      }
       return offset < 0
           ? 0
           : Math.max(1, leader.log().lookups().bytesBetween(offset, endOffset(settings)));
@@ -101,13 +104,20 @@ final class ShareReader {
       if (offset < 0) {
         return null;
       }
-      if (offset < leader.log().logStartOffset()) {
+      if (offset < log().startOffset()) {
         Probe.SHARE_RECORDS_DELETED.reached();
-        boolean unused = state.skip(offset, leader.log().logStartOffset());
+        boolean unused = state.skip(offset, log().startOffset());
       } else if (startPrefetch(offset, wanted.maxBytes(), end)) {
         return null;
       } else {
-        PartitionData acquired = acquireAt(offset, end, wanted);
+        PartitionData acquired;
+        try {
+          acquired = acquireAt(offset, end, wanted);
+        } catch (HistoryException e) {
+          Runnable unused = e.whenWorthRetrying(this::onPrefetched);
+          prefetching = true; // also after a failure, since the store may be down for long
+          return null;
+        }
         if (acquired != null) {
           return acquired;
         }
@@ -121,6 +131,18 @@ final class ShareReader {
     return null;
   }
 
+  private ClientLog log() {
+    return events.context().partitions().clientLog(leader);
+  }
+
+  private void onPrefetched() {
+    events.run(
+        () -> {
+          prefetching = false;
+          onLoaded.run();
+        });
+  }
+
   private boolean startPrefetch(long offset, int maxBytes, long end) {
     if (prefetchRounds < Prefetch.MAX_ROUNDS) {
       Prefetch prefetch =
@@ -128,14 +150,7 @@ final class ShareReader {
       if (!prefetch.isEmpty()) {
         prefetchRounds++;
         prefetching = true;
-        prefetch.start(
-            events.context().shard().background(),
-            () ->
-                events.run(
-                    () -> {
-                      prefetching = false;
-                      onLoaded.run();
-                    }));
+        prefetch.start(events.context().shard().background(), this::onPrefetched);
         return true;
       }
     }
@@ -150,8 +165,7 @@ final class ShareReader {
     if (read.isEmpty()) {
       return null;
     }
-    MemoryRecords records =
-        MemoryRecords.readableRecords(VerifiedReads.batches(leader.log(), read));
+    MemoryRecords records = MemoryRecords.readableRecords(log().verifiedBatches(read));
     List<AbortedTransaction> aborted =
         wanted.settings().readCommitted() ? abortedIn(read) : List.of();
     RecordBatch first = records.firstBatch();
@@ -184,7 +198,7 @@ final class ShareReader {
   /** Reads no further than the batch with the last wanted offset, since all of it is copied. */
   private LogRead read(long offset, int maxRecords, long end, Acquisition wanted)
       throws IOException, LogOffsetOutOfRangeException {
-    PartitionLog log = leader.log();
+    ClientLog log = log();
     long limit = Math.min(end, offset + maxRecords);
     if (limit < end) {
       long reached = nextOffsetOf(log.read(offset, wanted.maxBytes(), false, limit));
@@ -201,7 +215,7 @@ final class ShareReader {
   }
 
   private List<AbortedTransaction> abortedIn(LogRead read) throws IOException {
-    return leader.log().abortedTransactions(read.startOffset(), read.nextOffset()).stream()
+    return log().abortedTransactions(read.startOffset(), read.nextOffset()).stream()
         .map(
             one ->
                 new AbortedTransaction()

@@ -51,24 +51,26 @@ class ModuleTableTest {
       acl:
       network:        metrics acl quota
       logdir:         BASE
-      freshness:      log replica metadata
+      tier:           log replica metadata
+      tier.leader:    BASE config controller logdir membership partition tier
+      freshness:      log replica metadata tier
       membership:     BASE controller config network freshness
       replication:    BASE config membership freshness
-      link:           BASE config membership freshness
-      partition:      BASE logdir
+      link:           BASE config membership freshness tier
+      partition:      BASE logdir tier
       partition.move: BASE logdir membership partition
       partition.hosting: BASE logdir membership replication partition partition.move
-      partition.request: BASE logdir replication freshness partition
+      partition.request: BASE logdir replication freshness partition tier
       maintenance:    BASE config logdir metrics replication partition partition.move partition.hosting
       repair.scrub:          BASE config logdir metrics network partition partition.hosting
       repair.compare:        BASE config membership metrics network partition
-      cut:            log replica metadata network partition peer
+      cut:            log replica metadata network partition peer tier
       plan:
       healing:        metadata peer plan
-      monitor:        BASE healing maintenance repair.compare controller group link metrics network partition repair.scrub
+      monitor:        BASE healing maintenance repair.compare controller group link metrics network partition repair.scrub tier
       records:        metadata freshness partition.request
       topic:          metadata controller config
-      share:          log replica metadata metrics freshness partition partition.request peer group records topic
+      share:          log replica metadata metrics freshness partition partition.request peer group records topic tier
       api:            acl metadata controller config network logdir membership partition partition.request topic
       api.access:     acl metadata api cut repair.compare network repair.scrub
       api.produce:    log metadata api network partition.request transaction

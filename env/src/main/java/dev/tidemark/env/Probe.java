@@ -174,7 +174,25 @@ public enum Probe {
   /** A coordinator's retry finds the write of its marker, and appends nothing. */
   TXN_MARKER_AWAITED_AGAIN,
   /** A version 2 marker arrives after its producer has started the next transaction. */
-  TXN_MARKER_TOO_LATE;
+  TXN_MARKER_TOO_LATE,
+  /** A leader's upload has become the head of its partition's history. */
+  TIER_OBJECT_COMMITTED,
+  /** A tiered leader removes local records. */
+  TIER_LOCAL_START_RAISED,
+  /** Total retention gives up an object. */
+  TIER_OBJECT_EXPIRED,
+  /** Total retention gives up a whole history, without a request to the bucket. */
+  TIER_EXPIRED_WITHOUT_BUCKET,
+  /** A leader has deleted the objects below its mark's start. */
+  TIER_SWEPT,
+  /** The objects of a deleted topic are gone. */
+  TIER_TOPIC_SWEPT,
+  /** A new leader's log does not continue the history in the bucket. */
+  TIER_LEADER_RESTARTS,
+  /** A broker finds that its cluster does not own the bucket. */
+  TIER_BUCKET_UNCLAIMED,
+  /** A leader has compared an outdated mark with the bucket. */
+  TIER_MARK_ADOPTED;
 
   @SuppressWarnings("ImmutableEnumChecker") // the count is mutable by design
   private long count;
@@ -182,6 +200,11 @@ public enum Probe {
   /** Whether only runs with transactions can reach this probe. */
   public boolean isTransactional() {
     return name().startsWith("TXN_");
+  }
+
+  /** Whether only clusters with a bucket can reach this probe. */
+  public boolean isOfTiering() {
+    return name().startsWith("TIER_");
   }
 
   /** Records that the branch was reached. */

@@ -106,8 +106,8 @@ class MirrorLogStartTest {
     mirror.await(() -> mirror.highWatermark(1, T) == 1 && both.status(T).lagMs() >= 0);
     Position token = new Position(source.topicId(T), 0, 0, 0);
 
-    assertThat(Positions.verify(token, awaitLeader(mirror, T)))
-        .isEqualTo(Positions.verify(token, awaitLeader(source, T)));
+    assertThat(Positions.verify(token, ClientLog.local(awaitLeader(mirror, T))))
+        .isEqualTo(Positions.verify(token, ClientLog.local(awaitLeader(source, T))));
   }
 
   private static EpochEndOffset endOfEpoch(ClusterDriver cluster, int epoch) {

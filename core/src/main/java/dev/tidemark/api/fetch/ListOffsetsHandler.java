@@ -25,8 +25,7 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /**
  * ListOffsets: the earliest or latest offset, or the first one at or after a timestamp (KIP-79,
- * KIP-207, KIP-734). There is no tiered storage, so the local log start offset is the log start
- * offset, and queries for remote offsets find none.
+ * KIP-207, KIP-734), or where the records in the bucket end (KIP-405, KIP-1005, KIP-1023).
  */
 public final class ListOffsetsHandler implements RequestHandler {
   /** Once a request's lookups have run for this long, it yields the shard to other events. */

@@ -140,14 +140,16 @@ public final class ConfigAlteration {
       Map<String, String> current,
       Map<String, @Nullable String> proposed) {
     rules.check(image, resource, current, proposed);
+    List<ApiMessageAndVersion> records = new ArrayList<>();
     if (resource.type() == ConfigResource.Type.TOPIC) {
       TopicImage topic = image.topics().getTopic(resource.name());
       commit.onAlter(topic, current, proposed);
       links.onAlter(topic, current, proposed);
+      records.addAll(
+          new TierConfigRules(image, policy.configs()).onAlter(topic, current, proposed));
     } else if (resource.type() == ConfigResource.Type.BROKER) {
       links.onAlterBroker(resource.name(), current, proposed);
     }
-    List<ApiMessageAndVersion> records = new ArrayList<>();
     for (String key : new TreeMap<>(current).keySet()) {
       if (!proposed.containsKey(key)) {
         records.add(record(resource, key, null));

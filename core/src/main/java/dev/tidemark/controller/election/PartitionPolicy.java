@@ -16,6 +16,10 @@ public final class PartitionPolicy {
     this.configs = configs;
   }
 
+  public EffectiveConfigs configs() {
+    return configs;
+  }
+
   /** min.insync.replicas of a topic, before it is capped by the number of replicas; at least 1. */
   public int minInsyncReplicas(MetadataImage image, String topic) {
     String value = find(image, topic, TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, "1");

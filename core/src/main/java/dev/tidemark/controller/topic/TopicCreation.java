@@ -2,6 +2,7 @@ package dev.tidemark.controller.topic;
 
 import dev.tidemark.controller.config.CommitConfigRules;
 import dev.tidemark.controller.config.LinkConfigRules;
+import dev.tidemark.controller.config.TierConfigRules;
 import dev.tidemark.controller.decision.Decision;
 import dev.tidemark.controller.election.PartitionPolicy;
 import dev.tidemark.env.Randomness;
@@ -156,6 +157,7 @@ public final class TopicCreation {
     new CommitConfigRules(image, new PartitionPolicy(configs))
         .onCreate(topic.name(), replicas.get(0).size(), own);
     new LinkConfigRules(image).onCreate(topic.name(), own);
+    new TierConfigRules(image, configs).onCreate(topic.name(), own);
     Uuid topicId = freeId(image);
     List<ApiMessageAndVersion> records = new ArrayList<>();
     records.add(

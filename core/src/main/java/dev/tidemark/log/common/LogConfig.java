@@ -37,6 +37,7 @@ public final class LogConfig implements Cloneable {
   private long fileDeleteDelayMs = 60_000;
   private long producerIdExpirationMs = DAY_MS;
   private String restoreId = "";
+  private TierConfig tier = TierConfig.DEFAULT;
 
   private LogConfig() {}
 
@@ -72,6 +73,19 @@ public final class LogConfig implements Cloneable {
 
   public LogConfig withRestoreId(String value) {
     return with(s -> s.restoreId = value);
+  }
+
+  public TierConfig tier() {
+    return tier;
+  }
+
+  /** Whether old records move to a bucket. The log then applies no retention by itself. */
+  public boolean isTiered() {
+    return tier.isEnabled();
+  }
+
+  public LogConfig withTier(TierConfig value) {
+    return with(s -> s.tier = value);
   }
 
   /** segment.bytes. */

@@ -80,7 +80,9 @@ final class ConsumerReads {
     if (replica != null) {
       long end = replica.highWatermark();
       long offset =
-          read.offset() == ContractRead.EARLIEST ? replica.log().logStartOffset() : read.offset();
+          read.offset() == ContractRead.EARLIEST
+              ? partitions.clientLog(replica).startOffset()
+              : read.offset();
       Position token = read.token();
       if (token != null) {
         prefetch.add(replica.log(), token.offset(), 1, end);

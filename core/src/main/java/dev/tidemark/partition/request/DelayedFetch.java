@@ -3,6 +3,7 @@ package dev.tidemark.partition.request;
 import dev.tidemark.env.Timers;
 import dev.tidemark.replica.HighWatermarkListener;
 import dev.tidemark.replica.PartitionReplica;
+import dev.tidemark.tier.HistoryException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,10 +12,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A consumer fetch that waits for data (long poll). It counts the bytes that become readable on its
- * partitions, and completes when there are enough or when it times out.
+ * partitions, and completes when there are enough, when a download of history ends, or when it
+ * times out.
  */
 final class DelayedFetch {
   private final List<Part> parts = new ArrayList<>();
+  private final List<HistoryException> downloads = new ArrayList<>(0);
+  private final List<Runnable> cancellations = new ArrayList<>(0);
   private final boolean readCommitted;
   private final Runnable onComplete;
   private long missingBytes;
@@ -35,7 +39,9 @@ final class DelayedFetch {
     this.missingBytes = missingBytes;
     this.onComplete = onComplete;
     for (FetchAttempt.Part part : read) {
-      if (part.partition() != null) {
+      if (part.awaited() != null) {
+        downloads.add(part.awaited());
+      } else if (part.partition() != null) {
         PartitionData data = part.data();
         parts.add(
             new Part(
@@ -47,6 +53,7 @@ final class DelayedFetch {
   void start(Timers timers, long maxWaitMs) {
     timer = timers.schedule(maxWaitMs, this::finish); // first, so that a failure leaves no listener
     parts.forEach(Part::register);
+    downloads.forEach(download -> cancellations.add(download.whenWorthRetrying(this::finish)));
   }
 
   /**
@@ -73,6 +80,7 @@ final class DelayedFetch {
       timer.cancel();
     }
     parts.forEach(Part::unregister);
+    cancellations.forEach(Runnable::run);
   }
 
   /** One partition, and the offset up to which its readable bytes have been counted. */

@@ -1,9 +1,10 @@
 package dev.tidemark.partition.request;
 
-import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.common.LogOffsetOutOfRangeException;
 import dev.tidemark.log.epoch.EpochEnd;
 import dev.tidemark.protocol.request.ReceivedRequest;
+import dev.tidemark.tier.ClientLog;
+import dev.tidemark.tier.HistoryException;
 import org.apache.kafka.common.message.FetchResponseData.EpochEndOffset;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 
@@ -18,12 +19,15 @@ final class Divergence {
    * @throws LogOffsetOutOfRangeException if that epoch is unknown here, or the offset is below the
    *     log start offset
    */
-  static boolean fill(PartitionFetch request, PartitionLog log, PartitionData data)
-      throws LogOffsetOutOfRangeException {
-    EpochEnd end = log.epochs().endOffsetForEpoch(request.lastFetchedEpoch());
-    if (end.isUndefined() || request.fetchOffset() < log.logStartOffset()) {
+  static boolean fill(PartitionFetch request, ClientLog log, PartitionData data)
+      throws LogOffsetOutOfRangeException, HistoryException {
+    EpochEnd end = log.endOffsetForEpoch(request.lastFetchedEpoch());
+    if (end.isUndefined() || request.fetchOffset() < log.startOffset()) {
       throw new LogOffsetOutOfRangeException(
-          log.id(), request.fetchOffset(), log.logStartOffset(), log.logEndOffset());
+          log.replica().log().id(),
+          request.fetchOffset(),
+          log.startOffset(),
+          log.replica().log().logEndOffset());
     }
     boolean diverges =
         end.epoch() < request.lastFetchedEpoch()
@@ -31,7 +35,7 @@ final class Divergence {
     if (diverges) {
       data.setDivergingEpoch(
               new EpochEndOffset().setEpoch(end.epoch()).setEndOffset(end.endOffsetExclusive()))
-          .setLogStartOffset(log.logStartOffset())
+          .setLogStartOffset(log.startOffset())
           .setRecords(ReceivedRequest.NO_RECORDS);
     }
     return diverges;

@@ -11,6 +11,8 @@ import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.shard.Failures;
+import dev.tidemark.tier.ClientLog;
+import dev.tidemark.tier.HistoryException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,8 +32,11 @@ final class FetchAttempt {
   /** Gives a leader without a lease time for a round, and keeps its consumers from spinning. */
   private static final long PROOF_WAIT_MS = 250;
 
-  /** One partition's part of the response. */
-  record Part(PartitionData data, @Nullable PartitionReplica partition) {}
+  /** One partition's part of the response. {@code awaited} is set if it lacks a download. */
+  record Part(
+      PartitionData data,
+      @Nullable PartitionReplica partition,
+      @Nullable HistoryException awaited) {}
 
   private final Partitions partitions;
   private final FetchReader reader;
@@ -39,6 +44,7 @@ final class FetchAttempt {
   private final Function<PartitionReplica, Errors> staleness;
   private final boolean mayExceed;
   private final List<Part> parts = new ArrayList<>();
+  private @Nullable HistoryException awaited; // by the partition that was just read
   private int bytesLeft;
   private int bytes;
   private boolean respondNow;
@@ -96,13 +102,14 @@ final class FetchAttempt {
       needsLease |= leads && !isUnproven && isStrict;
       hasUnprovenLeader |= isUnproven;
       PartitionReplica partition = (leads ? !isUnproven : reader.readsFollowers()) ? role : null;
+      awaited = null;
       PartitionData data = readOrRelease(one, partition);
       data.setErrorCode(LegacyErrors.forFetch(data.errorCode(), reader.version()));
       respondNow |=
-          (data.errorCode() != Errors.NONE.code() && (isStrict || !isUnproven))
+          (data.errorCode() != Errors.NONE.code() && (isStrict || !isUnproven) && awaited == null)
               || FetchResponse.isDivergingEpoch(data)
               || FetchResponse.isPreferredReplica(data);
-      parts.add(new Part(data, partition));
+      parts.add(new Part(data, partition, awaited));
     }
   }
 
@@ -153,6 +160,12 @@ final class FetchAttempt {
       return readLog(requested, partition);
     } catch (LogOffsetOutOfRangeException e) {
       return errorResponse(index, Errors.OFFSET_OUT_OF_RANGE);
+    } catch (HistoryException e) {
+      // Even an error waits, or consumers would spin for as long as the store is down.
+      awaited = e;
+      return e.isPending()
+          ? withoutRecords(index, partition)
+          : errorResponse(index, Errors.KAFKA_STORAGE_ERROR);
     } catch (IOException e) {
       partition.log().status().failureLog().warn("Read at " + requested.fetchOffset(), e);
       return errorResponse(index, Errors.KAFKA_STORAGE_ERROR);
@@ -173,8 +186,10 @@ final class FetchAttempt {
       throws LogOffsetOutOfRangeException, IOException {
     int preferred = preferredReadReplica(requested, partition);
     if (preferred != ReplicaSelector.HERE) {
-      return redirectTo(preferred, requested, partition);
+      return withoutRecords(requested.key().partition(), partition)
+          .setPreferredReadReplica(preferred);
     }
+    ClientLog log = partitions.clientLog(partition);
     int lastEpoch = requested.lastFetchedEpoch();
     if (EmptySourceEpochs.contains(partition, lastEpoch)) {
       lastEpoch = -1; // the log has nothing to compare it with
@@ -183,7 +198,7 @@ final class FetchAttempt {
       Errors offsetError =
           partition.isAheadOfMirror(lastEpoch)
               ? Errors.OFFSET_NOT_AVAILABLE
-              : partition.checkConsumerOffset(requested.fetchOffset());
+              : log.checkConsumerOffset(requested.fetchOffset());
       if (offsetError != Errors.NONE) {
         return errorResponse(requested.key().partition(), offsetError);
       }
@@ -194,15 +209,14 @@ final class FetchAttempt {
             .setPartitionIndex(requested.key().partition())
             .setHighWatermark(partition.highWatermark())
             .setLastStableOffset(lastStableOffset);
-    if (lastEpoch >= 0 && Divergence.fill(requested, partition.log(), data)) {
+    if (lastEpoch >= 0 && Divergence.fill(requested, log, data)) {
       return data.setAbortedTransactions(null);
     }
     long end = reader.readCommitted() ? lastStableOffset : partition.highWatermark();
     int limit = Math.min(requested.maxBytes(), bytesLeft);
-    LogRead read =
-        partition.log().read(requested.fetchOffset(), limit, mayExceed && bytes == 0, end);
-    data.setLogStartOffset(read.logStartOffset())
-        .setAbortedTransactions(reader.readCommitted() ? abortedIn(read, partition) : null);
+    LogRead read = log.read(requested.fetchOffset(), limit, mayExceed && bytes == 0, end);
+    data.setLogStartOffset(log.startOffset())
+        .setAbortedTransactions(reader.readCommitted() ? abortedIn(read, log) : null);
     // If the size limits kept readable records out of the response, there is no point in waiting
     // for more.
     respondNow |= read.nextOffset() < end && (read.slice() != null || bytes > 0);
@@ -224,15 +238,12 @@ final class FetchAttempt {
         : ReplicaSelector.HERE;
   }
 
-  /** A response without records that redirects the consumer to its preferred read replica. */
-  private static PartitionData redirectTo(
-      int broker, PartitionFetch requested, PartitionReplica partition) {
+  private PartitionData withoutRecords(int index, PartitionReplica partition) {
     return new PartitionData()
-        .setPartitionIndex(requested.key().partition())
-        .setPreferredReadReplica(broker)
+        .setPartitionIndex(index)
         .setHighWatermark(partition.highWatermark())
         .setLastStableOffset(partition.lastStableOffset())
-        .setLogStartOffset(partition.log().logStartOffset())
+        .setLogStartOffset(partitions.clientLog(partition).startOffset())
         .setAbortedTransactions(null)
         .setRecords(ReceivedRequest.NO_RECORDS);
   }
@@ -241,10 +252,10 @@ final class FetchAttempt {
    * The aborted transactions that overlap the read. If they cannot be read, the records are
    * released, since they must not be served without that list.
    */
-  private static List<AbortedTransaction> abortedIn(LogRead read, PartitionReplica partition)
+  private static List<AbortedTransaction> abortedIn(LogRead read, ClientLog log)
       throws IOException {
     return Failures.getOrUndo(
-        () -> aborted(partition, read.startOffset(), read.nextOffset()),
+        () -> aborted(log, read.startOffset(), read.nextOffset()),
         () -> {
           if (read.slice() != null) {
             read.slice().release();
@@ -253,10 +264,10 @@ final class FetchAttempt {
   }
 
   private static List<AbortedTransaction> aborted(
-      PartitionReplica partition, long startOffset, long endOffsetExclusive) throws IOException {
+      ClientLog log, long startOffset, long endOffsetExclusive) throws IOException {
     List<AbortedTransaction> aborted = new ArrayList<>(0);
     if (endOffsetExclusive > startOffset) {
-      for (AbortedTxn txn : partition.log().abortedTransactions(startOffset, endOffsetExclusive)) {
+      for (AbortedTxn txn : log.abortedTransactions(startOffset, endOffsetExclusive)) {
         aborted.add(
             new AbortedTransaction()
                 .setProducerId(txn.producerId())

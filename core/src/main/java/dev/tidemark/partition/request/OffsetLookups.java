@@ -1,6 +1,8 @@
 package dev.tidemark.partition.request;
 
 import dev.tidemark.env.Background;
+import dev.tidemark.env.Shard;
+import dev.tidemark.env.Timers;
 import dev.tidemark.freshness.ReadGates;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.TimestampSearch;
@@ -14,6 +16,7 @@ import dev.tidemark.replica.LeaderProofs;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.shard.Failures;
+import dev.tidemark.tier.HistoryException;
 import java.io.IOException;
 import java.util.function.Consumer;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
@@ -35,9 +38,13 @@ final class OffsetLookups {
   private final Partitions partitions;
   private final ReadGates gates;
   private final Background background;
+  private final Timers timers;
+  private final HistoryOffsets history;
 
-  OffsetLookups(Partitions partitions, ReadGates gates, Background background) {
-    this.background = background;
+  OffsetLookups(Partitions partitions, ReadGates gates, Shard shard) {
+    this.background = shard.background();
+    this.timers = shard.timers();
+    this.history = new HistoryOffsets(partitions, timers);
     this.gates = gates;
     this.partitions = partitions;
   }
@@ -48,7 +55,9 @@ final class OffsetLookups {
       boolean isFromReplica,
       Consumer<EpochEndOffset> done) {
     Consumer<Boolean> respond =
-        isProven -> done.accept(epochEnd(topic, requested, isFromReplica, isProven, false));
+        isProven ->
+            respond(
+                requested, () -> epochEnd(topic, requested, isFromReplica, isProven, false), done);
     PartitionLeader leader = partitions.find(topic, requested.partition());
     if (isFromReplica) {
       respond.accept(true); // a wait would block the connection on which the follower confirms
@@ -59,7 +68,7 @@ final class OffsetLookups {
           gates,
           isCaughtUp -> {
             if (isCaughtUp) {
-              done.accept(epochEnd(topic, requested, false, true, true));
+              respond(requested, () -> epochEnd(topic, requested, false, true, true), done);
             } else {
               done.accept(
                   new EpochEndOffset()
@@ -72,12 +81,33 @@ final class OffsetLookups {
     }
   }
 
+  private interface EpochLookup {
+    EpochEndOffset run() throws HistoryException;
+  }
+
+  private void respond(
+      OffsetForLeaderPartition requested, EpochLookup lookup, Consumer<EpochEndOffset> done) {
+    HistoryWait.start(
+        timers,
+        HistoryWait.TIMEOUT_MS,
+        wait -> {
+          EpochEndOffset end = lookup.run();
+          wait.complete(() -> done.accept(end));
+        },
+        () ->
+            done.accept(
+                new EpochEndOffset()
+                    .setPartition(requested.partition())
+                    .setErrorCode(Errors.KAFKA_STORAGE_ERROR.code())));
+  }
+
   private EpochEndOffset epochEnd(
       String topic,
       OffsetForLeaderPartition requested,
       boolean isFromReplica,
       boolean isProven,
-      boolean isCaughtUp) {
+      boolean isCaughtUp)
+      throws HistoryException {
     EpochEndOffset response = new EpochEndOffset().setPartition(requested.partition());
     PartitionLeader partition = partitions.serving(topic, requested.partition());
     if (partition == null || !isProven) {
@@ -98,7 +128,7 @@ final class OffsetLookups {
     EpochEnd end =
         isFromReplica
             ? partition.epochEndForFollower(requested.leaderEpoch())
-            : partition.log().epochs().endOffsetForEpoch(requested.leaderEpoch());
+            : partitions.clientLog(partition).endOffsetForEpoch(requested.leaderEpoch());
     if (isFromReplica && partition.needsOnlyIsr() && partitions.mayServe()) {
       PrivateField.FOLLOWER_MAY_RESTART.putFlag(response);
     }
@@ -146,6 +176,41 @@ final class OffsetLookups {
   }
 
   private void lookUp(
+      OffsetQuery query,
+      Consumer<ListOffsetsPartitionResponse> done,
+      Consumer<RuntimeException> onFailure) {
+    lookUpLocally(query, local -> addHistory(query, local, done, onFailure), onFailure);
+  }
+
+  /** Replicas copy only the local log, so only clients learn of the history. */
+  private void addHistory(
+      OffsetQuery query,
+      ListOffsetsPartitionResponse local,
+      Consumer<ListOffsetsPartitionResponse> done,
+      Consumer<RuntimeException> onFailure) {
+    PartitionReplica replica = partitions.role(query.topic(), query.partition().partitionIndex());
+    if (replica == null
+        || !replica.log().config().isTiered()
+        || !query.isFromClient()
+        || local.errorCode() != Errors.NONE.code()) {
+      done.accept(local);
+      return;
+    }
+    history.complete(
+        replica,
+        query.partition().timestamp(),
+        new TimestampedOffset(local.timestamp(), local.offset(), local.leaderEpoch()),
+        found ->
+            Failures.contain(
+                () ->
+                    done.accept(
+                        found == null
+                            ? failed(query.partition(), Errors.KAFKA_STORAGE_ERROR)
+                            : respond(query, found, Errors.NONE)),
+                onFailure));
+  }
+
+  private void lookUpLocally(
       OffsetQuery query,
       Consumer<ListOffsetsPartitionResponse> done,
       Consumer<RuntimeException> onFailure) {

@@ -287,7 +287,7 @@ final class PartitionAppend implements WaitingAcknowledgement {
       result
           .setBaseOffset(appended.baseOffset())
           .setLogAppendTimeMs(appended.logAppendTimeMs())
-          .setLogStartOffset(appended.logStartOffset());
+          .setLogStartOffset(partitions.clientLog(leader).startOffset());
       leader.countProduce(true);
       Object topic = batch.topicKey();
       sequences.onAppended(topic, batch.partition(), batch.records(), recordsAt);
@@ -422,7 +422,7 @@ final class PartitionAppend implements WaitingAcknowledgement {
       failBeforeRetry(rejection.error(), rejection.getMessage());
     }
     if (!WITHOUT_LOG_START.contains(rejection.error())) {
-      result.setLogStartOffset(leader.log().logStartOffset());
+      result.setLogStartOffset(partitions.clientLog(leader).startOffset());
     }
     for (AppendRejectedException.RecordError error : rejection.recordErrors()) {
       result

@@ -14,8 +14,6 @@ import dev.tidemark.freshness.RecordResult.Served;
 import dev.tidemark.freshness.RecordResult.TokenRejected;
 import dev.tidemark.freshness.StableRange;
 import dev.tidemark.freshness.TokenVerdict;
-import dev.tidemark.log.PartitionLog;
-import dev.tidemark.log.VerifiedReads;
 import dev.tidemark.log.common.AbortedTxn;
 import dev.tidemark.log.common.LogOffsetOutOfRangeException;
 import dev.tidemark.log.common.LogRead;
@@ -24,6 +22,8 @@ import dev.tidemark.partition.Partitions;
 import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
+import dev.tidemark.tier.ClientLog;
+import dev.tidemark.tier.HistoryException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -39,6 +39,7 @@ final class PendingRead implements ReadWait.Attempt {
   private final ReadGates gates;
   private final ContractRead read;
   private final Consumer<RecordResult> done;
+  private Runnable cancelDownloadWait = () -> {};
   private boolean tokenPending;
   private boolean awaitsRecords;
 
@@ -54,6 +55,7 @@ final class PendingRead implements ReadWait.Attempt {
   public boolean tryComplete(ReadWait wait) {
     RecordResult result = decide(wait);
     if (result != null) {
+      cancelDownloadWait.run();
       done.accept(result);
     }
     return result != null;
@@ -72,6 +74,13 @@ final class PendingRead implements ReadWait.Attempt {
       }
       wait.watch(gate);
       return awaitsRecords ? null : redirectOrWait(wait, wait.isRedirectDue());
+    } catch (HistoryException e) {
+      if (e.isPending() && !wait.isTimedOut()) {
+        cancelDownloadWait.run();
+        cancelDownloadWait = e.whenWorthRetrying(wait::wake);
+        return null;
+      }
+      return new Rejected(Errors.KAFKA_STORAGE_ERROR, e.getMessage() + " Retry later.");
     } catch (IOException e) {
       replica.log().status().failureLog().warn("Read at " + read.offset(), e);
       return new Rejected(
@@ -100,7 +109,10 @@ final class PendingRead implements ReadWait.Attempt {
     boolean round = read.confirmByRound() || topic.confirmByRound();
     boolean fresh = maxStalenessMs < 0 || gate.admits(arrival, maxStalenessMs, round);
     Position token = read.token();
-    TokenVerdict verdict = token == null ? TokenVerdict.VERIFIED : Positions.verify(token, replica);
+    TokenVerdict verdict =
+        token == null
+            ? TokenVerdict.VERIFIED
+            : Positions.verify(token, partitions.clientLog(replica));
     if (verdict == TokenVerdict.VERIFIED && isBehindOpenTransaction(replica, token)) {
       verdict = TokenVerdict.PENDING;
     }
@@ -124,7 +136,8 @@ final class PendingRead implements ReadWait.Attempt {
             : verdict != TokenVerdict.PENDING
                 && (partitions.mayServe() || gate.admits(arrival, 0, false));
     return certain
-        ? new TokenRejected(verdict, Positions.at(replica, replica.highWatermark() - 1))
+        ? new TokenRejected(
+            verdict, Positions.at(partitions.clientLog(replica), replica.highWatermark() - 1))
         : null;
   }
 
@@ -137,15 +150,15 @@ final class PendingRead implements ReadWait.Attempt {
 
   private @Nullable RecordResult serve(PartitionReplica replica, long stalenessMs)
       throws IOException {
-    PartitionLog log = replica.log();
+    ClientLog log = partitions.clientLog(replica);
     long highWatermark = replica.highWatermark();
     long lastStableOffset = replica.lastStableOffset();
     long end = read.readCommitted() ? lastStableOffset : highWatermark;
     long offset =
         read.offset() == ContractRead.EARLIEST
-            ? log.logStartOffset()
+            ? log.startOffset()
             : read.offset() == ContractRead.LATEST ? end : read.offset();
-    if (offset > log.logEndOffset()
+    if (offset > replica.log().logEndOffset()
         && !(replica instanceof PartitionLeader && partitions.mayServe())) {
       return null; // the leader may have it
     }
@@ -156,12 +169,12 @@ final class PendingRead implements ReadWait.Attempt {
       return new Rejected(
           Errors.OFFSET_OUT_OF_RANGE,
           "%s has no offset %d. Read from an offset between %d and %d."
-              .formatted(name(), offset, log.logStartOffset(), highWatermark));
+              .formatted(name(), offset, log.startOffset(), highWatermark));
     }
-    ByteBuffer batches = VerifiedReads.batches(log, found);
+    ByteBuffer batches = log.verifiedBatches(found);
     replica.countFetch(true, batches.remaining());
     Position last =
-        found.isEmpty() ? Positions.at(replica, end - 1) : Positions.lastOf(log, batches);
+        found.isEmpty() ? Positions.at(log, end - 1) : Positions.lastOf(replica.log(), batches);
     // Not found.nextOffset(), which may come from a batch that was not verified.
     long nextOffset = found.isEmpty() || last == null ? Math.max(offset, end) : last.offset() + 1;
     List<AbortedTxn> aborted =
@@ -173,7 +186,7 @@ final class PendingRead implements ReadWait.Attempt {
         offset,
         nextOffset,
         replica.leaderEpoch(),
-        log.logStartOffset(),
+        log.startOffset(),
         highWatermark,
         new StableRange(lastStableOffset, aborted),
         later(read.token(), last),

@@ -1,15 +1,20 @@
 package dev.tidemark.partition.request;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.tidemark.env.Timers;
 import dev.tidemark.log.common.LogOffsetOutOfRangeException;
 import dev.tidemark.partition.Partitions;
 import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.shard.Join;
+import dev.tidemark.tier.ClientLog;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -59,6 +64,7 @@ final class RecordDeletion {
       }
     }
     Set<PartitionLeader> unproven = new HashSet<>();
+    Map<PartitionLeader, Long> committed = new HashMap<>();
     afterBackup(
         leaders,
         data.timeoutMs(),
@@ -68,8 +74,16 @@ final class RecordDeletion {
                 unproven,
                 () -> {
                   if (!waiting.isCanceled()) {
-                    deleteAll(data, unproven, response, waiting);
-                    waiting.await(timeoutMs);
+                    commitStarts(
+                        data,
+                        unproven,
+                        committed,
+                        () -> {
+                          if (!waiting.isCanceled()) {
+                            deleteAll(data, unproven, committed, response, waiting);
+                            waiting.await(timeoutMs);
+                          }
+                        });
                   }
                 }));
     return waiting;
@@ -111,45 +125,104 @@ final class RecordDeletion {
     }
   }
 
+  /** A tiered partition starts where its mark does, so the controller must commit that first. */
+  private void commitStarts(
+      DeleteRecordsRequestData data,
+      Set<PartitionLeader> unproven,
+      Map<PartitionLeader, Long> committed,
+      Runnable done) {
+    Join all = Join.of(1, done);
+    for (DeleteRecordsTopic topic : data.topics()) {
+      for (DeleteRecordsPartition requested : topic.partitions()) {
+        PartitionLeader leader = partitions.find(topic.name(), requested.partitionIndex());
+        if (leader != null
+            && leader.log().config().isTiered()
+            && check(topic.name(), requested, unproven) == Errors.NONE) {
+          long offset = newStart(leader, requested);
+          all.expectAnother();
+          partitions
+              .tiers()
+              .raiseStart(
+                  leader,
+                  offset,
+                  isCommitted -> {
+                    if (isCommitted) {
+                      committed.put(leader, offset);
+                    }
+                    all.arrive();
+                  });
+        }
+      }
+    }
+    all.arrive();
+  }
+
   private void deleteAll(
       DeleteRecordsRequestData data,
       Set<PartitionLeader> unproven,
+      Map<PartitionLeader, Long> committed,
       DeleteRecordsResponseData response,
       DelayedDeleteRecords waiting) {
     for (DeleteRecordsTopic topic : data.topics()) {
       DeleteRecordsTopicResult result = new DeleteRecordsTopicResult().setName(topic.name());
       for (DeleteRecordsPartition requested : topic.partitions()) {
-        result.partitions().add(delete(topic.name(), requested, unproven, waiting));
+        DeleteRecordsPartitionResult one =
+            new DeleteRecordsPartitionResult()
+                .setPartitionIndex(requested.partitionIndex())
+                .setLowWatermark(-1)
+                .setErrorCode(check(topic.name(), requested, unproven).code());
+        if (one.errorCode() == Errors.NONE.code()) {
+          PartitionLeader leader =
+              requireNonNull(partitions.find(topic.name(), requested.partitionIndex()));
+          Long offset =
+              leader.log().config().isTiered()
+                  ? committed.get(leader)
+                  : Long.valueOf(newStart(leader, requested));
+          if (offset == null) {
+            one.setErrorCode(Errors.REQUEST_TIMED_OUT.code());
+          } else {
+            delete(leader, offset, one, waiting);
+          }
+        }
+        result.partitions().add(one);
       }
       response.topics().add(result);
     }
   }
 
-  private DeleteRecordsPartitionResult delete(
-      String topic,
-      DeleteRecordsPartition requested,
-      Set<PartitionLeader> unproven,
-      DelayedDeleteRecords waiting) {
-    DeleteRecordsPartitionResult result =
-        new DeleteRecordsPartitionResult()
-            .setPartitionIndex(requested.partitionIndex())
-            .setLowWatermark(-1);
+  private Errors check(
+      String topic, DeleteRecordsPartition requested, Set<PartitionLeader> unproven) {
     PartitionLeader partition = partitions.serving(topic, requested.partitionIndex());
     if (partition == null || partition.isStopped() || unproven.contains(partition)) {
-      return result.setErrorCode(partitions.missing(topic, requested.partitionIndex()).code());
+      return partitions.missing(topic, requested.partitionIndex());
     }
     if (Topic.isInternal(topic)) {
-      return result.setErrorCode(Errors.INVALID_TOPIC_EXCEPTION.code());
+      return Errors.INVALID_TOPIC_EXCEPTION;
     }
     if (!partition.log().config().delete()
         || (partitions.isReservedForRegistry(topic) && !partition.log().config().isRestoring())
         || partition.link().state() != TopicLink.State.WRITABLE) {
-      return result.setErrorCode(Errors.POLICY_VIOLATION.code());
+      return Errors.POLICY_VIOLATION;
     }
-    long highWatermark = partition.highWatermark();
-    long newStart = requested.offset() == TO_HIGH_WATERMARK ? highWatermark : requested.offset();
-    if (newStart < 0) {
-      return result.setErrorCode(Errors.OFFSET_OUT_OF_RANGE.code());
+    long newStart = newStart(partition, requested);
+    return newStart < 0 || newStart > partition.highWatermark()
+        ? Errors.OFFSET_OUT_OF_RANGE
+        : Errors.NONE;
+  }
+
+  private static long newStart(PartitionLeader leader, DeleteRecordsPartition requested) {
+    return requested.offset() == TO_HIGH_WATERMARK ? leader.highWatermark() : requested.offset();
+  }
+
+  private void delete(
+      PartitionLeader partition,
+      long newStart,
+      DeleteRecordsPartitionResult result,
+      DelayedDeleteRecords waiting) {
+    ClientLog log = partitions.clientLog(partition);
+    if (log.hasHistory()) {
+      result.setLowWatermark(log.startOffset()); // no later leader lacks the mark
+      return;
     }
     try {
       long before = partition.log().logStartOffset();
@@ -163,12 +236,11 @@ final class RecordDeletion {
             partition.log().logStartOffset());
       }
       waiting.add(partition, newStart, result);
-      return result;
     } catch (LogOffsetOutOfRangeException e) {
-      return result.setErrorCode(Errors.OFFSET_OUT_OF_RANGE.code());
+      result.setErrorCode(Errors.OFFSET_OUT_OF_RANGE.code());
     } catch (IOException e) {
       partition.log().status().failureLog().warn("DeleteRecords", e);
-      return result.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code());
+      result.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code());
     }
   }
 }

@@ -61,7 +61,7 @@ public final class ShardPartitions {
     this.remoteAppends = new RemoteAppends(this::append, shard.clock());
     this.reads = new ConsumerReads(shard, partitions, selector, gates);
     this.followers = new ReplicaFetchSessions(newFollowerSession);
-    this.offsets = new OffsetLookups(partitions, gates, shard.background());
+    this.offsets = new OffsetLookups(partitions, gates, shard);
     this.deletion = new RecordDeletion(partitions, shard.timers());
     this.descriptions = new ReplicaDescriptions(partitions);
   }
@@ -125,7 +125,7 @@ public final class ShardPartitions {
 
   @Nullable Position position(String topic, int partition, long offset) throws IOException {
     PartitionLeader leader = partitions.find(topic, partition);
-    return leader == null ? null : Positions.at(leader, offset);
+    return leader == null ? null : Positions.at(partitions.clientLog(leader), offset);
   }
 
   void fetchForFollower(

@@ -187,6 +187,24 @@ public enum PrivateField {
       "AlterPartitionRequest.topics.partitions",
       "int32 broker id, repeated",
       "The followers that are isolated together with the withdrawing leader."),
+  TIER_UPDATE(
+      10_170,
+      Release.FIFTH,
+      "AlterPartitionRequest",
+      "topic id, repeated",
+      "The request changes the state of tiered storage, and no ISR. The listed topics are deleted, and so are their objects."),
+  BUCKET_OWNER(
+      10_171,
+      Release.FIFTH,
+      "AlterPartitionRequest",
+      "UTF-8 lines: the expected token and claim, then the new token, claim and failure",
+      "Replaces the token by which the cluster owns its bucket."),
+  TIER_MARK(
+      10_170,
+      Release.FIFTH,
+      "AlterPartitionRequest.topics.partitions",
+      "UTF-8 text",
+      "The partition's next mark."),
   MIRROR_EPOCH(
       10_003,
       Release.THIRD,

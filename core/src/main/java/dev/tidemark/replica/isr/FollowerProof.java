@@ -136,4 +136,9 @@ public final class FollowerProof {
           case DIFFERENT -> false;
         };
   }
+
+  /** Whether a comparison has found a difference that is not settled yet. */
+  public boolean isDifferent() {
+    return state == State.DIFFERENT;
+  }
 }

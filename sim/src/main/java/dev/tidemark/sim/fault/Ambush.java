@@ -16,7 +16,9 @@ import java.util.stream.Stream;
  */
 final class Ambush {
   private static final Map<Boolean, List<Probe>> BRANCHES =
-      Stream.of(Probe.values()).collect(Collectors.partitioningBy(Probe::isTransactional));
+      Stream.of(Probe.values())
+          .filter(probe -> !probe.isOfTiering())
+          .collect(Collectors.partitioningBy(Probe::isTransactional));
   private static final int LIMIT_MS = 4_000;
   private static final int MAX_TIMES = 3;
 

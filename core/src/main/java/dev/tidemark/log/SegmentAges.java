@@ -1,0 +1,79 @@
+package dev.tidemark.log;
+
+import dev.tidemark.log.segment.Segment;
+import java.io.IOException;
+
+/** Finds how far a retention policy reaches in a tiered log, which never applies one by itself. */
+public final class SegmentAges {
+  /** The result if no segment is due. */
+  public static final long NONE = -1;
+
+  private interface TimeRule {
+    boolean isDue(Segment segment) throws IOException;
+  }
+
+  private final PartitionLog log;
+  private final LogState state;
+
+  public SegmentAges(PartitionLog log) {
+    this.log = log;
+    this.state = log.state();
+  }
+
+  /**
+   * The end of the oldest segments that are past retention, as in an untiered log. A limit of -1 is
+   * none. Segments that end above {@code maxOffset} do not count.
+   */
+  public long expiredBelow(long retentionMs, long retentionBytes, long maxOffset)
+      throws IOException {
+    long nowMs = state.clock.expiryMs();
+    return dueBelow(
+        segment -> retentionMs >= 0 && nowMs - segment.largestTimestampMs() > retentionMs,
+        retentionBytes,
+        maxOffset);
+  }
+
+  /**
+   * Like {@link #expiredBelow}, for local retention. A timestamp in the future keeps nothing, and
+   * age alone removes nothing that was written within {@code minMs}.
+   */
+  public long agedBelow(long localMs, long localBytes, long minMs, long maxOffset)
+      throws IOException {
+    long nowMs = state.clock.expiryMs();
+    return dueBelow(
+        segment -> {
+          long timestampMs = localMs < 0 ? nowMs : segment.largestTimestampMs();
+          if (localMs < 0 || (timestampMs <= nowMs && nowMs - timestampMs <= localMs)) {
+            return false;
+          }
+          long neededMs = timestampMs > nowMs ? Math.max(localMs, minMs) : minMs;
+          return neededMs == 0 || nowMs - state.dir.lastModifiedMs(segment.name()) > neededMs;
+        },
+        localBytes,
+        maxOffset);
+  }
+
+  private long dueBelow(TimeRule rule, long maxBytes, long maxOffset) throws IOException {
+    log.status().requireOpen();
+    long bytes = state.segments.sizeInBytes();
+    long due = NONE;
+    try {
+      for (int i = 0; i < state.segments.count() && bytes > 0; i++) {
+        Segment segment = state.segments.get(i);
+        long endOffset = state.segments.endOffset(i, log.logEndOffset());
+        bytes -= segment.size();
+        if (endOffset <= log.logStartOffset()) {
+          continue;
+        }
+        if (endOffset > maxOffset
+            || !((maxBytes >= 0 && bytes >= maxBytes) || rule.isDue(segment))) {
+          break;
+        }
+        due = endOffset;
+      }
+    } finally {
+      log.activity().trackOpenFiles();
+    }
+    return due;
+  }
+}

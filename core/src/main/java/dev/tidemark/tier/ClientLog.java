@@ -1,0 +1,280 @@
+package dev.tidemark.tier;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.env.FileSlice;
+import dev.tidemark.env.Reply;
+import dev.tidemark.log.PartitionLog;
+import dev.tidemark.log.VerifiedReads;
+import dev.tidemark.log.common.AbortedTxn;
+import dev.tidemark.log.common.LogId;
+import dev.tidemark.log.common.LogOffsetOutOfRangeException;
+import dev.tidemark.log.common.LogRead;
+import dev.tidemark.log.common.TimestampedOffset;
+import dev.tidemark.log.epoch.EpochEnd;
+import dev.tidemark.log.epoch.EpochStart;
+import dev.tidemark.metadata.TierMark;
+import dev.tidemark.protocol.batch.BatchHeader;
+import dev.tidemark.replica.PartitionLeader;
+import dev.tidemark.replica.PartitionReplica;
+import dev.tidemark.shard.Failures;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A replica's log as clients see it: its history in the bucket, if it is tiered, followed by the
+ * local log. Valid only in the event that created it. A method that needs a download starts it and
+ * throws {@link HistoryException}, so nothing here waits for the bucket.
+ */
+public final class ClientLog {
+  private final PartitionReplica replica;
+  private final PartitionLog log;
+  private final LogId id;
+  private final TierMark mark;
+  private final @Nullable Tiers tiers;
+
+  ClientLog(PartitionReplica replica, TierMark mark, @Nullable Tiers tiers) {
+    this.replica = replica;
+    this.log = replica.log();
+    this.id = log.id();
+    this.mark = mark;
+    this.tiers = tiers;
+  }
+
+  /** A log without history. */
+  public static ClientLog local(PartitionReplica replica) {
+    return new ClientLog(replica, TierMark.NONE, null);
+  }
+
+  public PartitionReplica replica() {
+    return replica;
+  }
+
+  public TierMark mark() {
+    return mark;
+  }
+
+  /** The log start offset. */
+  public long startOffset() {
+    // A follower's local start may be ahead of its metadata, but a leader's is not.
+    return !mark.isActive() || (mark.isEmpty() && replica instanceof PartitionLeader)
+        ? Math.max(mark.startOffset(), log.logStartOffset())
+        : mark.startOffset();
+  }
+
+  /** Whether some records are only in the bucket. */
+  public boolean hasHistory() {
+    return startOffset() < log.logStartOffset();
+  }
+
+  /** Whether only the bucket has the record at {@code offset}. */
+  public boolean isHistory(long offset) {
+    return offset < log.logStartOffset() && offset >= startOffset();
+  }
+
+  /** See {@link PartitionReplica#checkConsumerOffset}. */
+  public Errors checkConsumerOffset(long offset) {
+    if (offset < startOffset()) {
+      return Errors.OFFSET_OUT_OF_RANGE;
+    }
+    return isHistory(offset) ? Errors.NONE : replica.checkConsumerOffset(offset);
+  }
+
+  /** See {@link PartitionLog#read}. */
+  public LogRead read(long offset, int maxBytes, boolean atLeastOneBatch, long endOffsetExclusive)
+      throws LogOffsetOutOfRangeException, IOException {
+    if (offset < startOffset()) {
+      throw new LogOffsetOutOfRangeException(id, offset, startOffset(), log.logEndOffset());
+    }
+    if (!isHistory(offset)) {
+      return log.read(offset, maxBytes, atLeastOneBatch, endOffsetExclusive);
+    }
+    if (offset >= endOffsetExclusive || (maxBytes < BatchHeader.SIZE && !atLeastOneBatch)) {
+      return result(null, offset, offset);
+    }
+    List<Catalog.Span> spans = spansFrom(offset);
+    Catalog.Span span = spans.get(0);
+    RemoteObject object = downloads().objectOf(id, mark, span);
+    Footer footer = downloads().footer(id, object);
+    RangeCache.Entry range =
+        downloads().range(id, object, footer.ranges().get(footer.rangeAt(offset)));
+    ByteBuffer batches = range.batches();
+    long end = Math.min(endOffsetExclusive, span.endOffset());
+    long next = select(batches, offset, end, maxBytes, atLeastOneBatch);
+    if (!batches.hasRemaining()) {
+      // A truncation may have ended the span in a gap that compaction left.
+      boolean isInLastGap =
+          batches.duplicate().clear().getLong(batches.position()) >= span.endOffset();
+      return isInLastGap
+          ? read(span.endOffset(), maxBytes, atLeastOneBatch, endOffsetExclusive)
+          : result(null, offset, offset);
+    }
+    FileSlice slice = range.slice(batches);
+    requireNonNull(tiers).badObjects().onRead(id, next, span.endOffset());
+    if (batches.limit() == batches.capacity()) {
+      Failures.runOrUndo(
+          () ->
+              downloads().readAhead(id, range, spansAfter(spans, next), next, log.logStartOffset()),
+          slice::release);
+    }
+    return result(slice, offset, next);
+  }
+
+  private static List<Catalog.Span> spansAfter(List<Catalog.Span> spans, long offset) {
+    return spans.get(0).endOffset() > offset ? spans : spans.subList(1, spans.size());
+  }
+
+  /** Narrows a range to the batches of a read, and returns the offset that follows them. */
+  private static long select(
+      ByteBuffer batches, long offset, long endOffset, int maxBytes, boolean atLeastOne) {
+    BatchHeader batch = new BatchHeader();
+    int from = 0;
+    while (batch.wrap(batches, from).lastOffset() < offset) {
+      from += (int) batch.sizeInBytes();
+    }
+    int to = from;
+    long next = offset;
+    while (to < batches.limit()
+        && batch.wrap(batches, to).lastOffset() < endOffset
+        && (to - from + batch.sizeInBytes() <= maxBytes || (atLeastOne && to == from))) {
+      to += (int) batch.sizeInBytes();
+      next = batch.lastOffset() + 1;
+    }
+    batches.limit(to).position(from);
+    return next;
+  }
+
+  private LogRead result(@Nullable FileSlice slice, long offset, long nextOffset) {
+    int length = slice == null ? 0 : slice.length();
+    return new LogRead(slice, length, offset, nextOffset, startOffset(), log.logEndOffset());
+  }
+
+  /** See {@link VerifiedReads#batches}. A download has been verified already. */
+  public ByteBuffer verifiedBatches(LogRead read) throws IOException {
+    return isHistory(read.startOffset())
+        ? read.copyAndRelease(Integer.MAX_VALUE)
+        : VerifiedReads.batches(log, read);
+  }
+
+  /** The aborted transactions that overlap a read, from the same source as its batches. */
+  public List<AbortedTxn> abortedTransactions(long offset, long endOffsetExclusive)
+      throws IOException {
+    return isHistory(offset)
+        ? footerOf(spansFrom(offset).get(0)).abortedIn(offset, endOffsetExclusive)
+        : log.abortedTransactions(offset, endOffsetExclusive);
+  }
+
+  /** The leader epoch of the record at {@code offset}, or -1 if it is unknown. */
+  public int epochForOffset(long offset) throws HistoryException {
+    int known = log.epochs().epochForOffset(offset);
+    if (known >= 0 || !isHistory(offset)) {
+      return known;
+    }
+    if (offset == mark.endOffset() - 1 && mark.lastEpoch() >= 0) {
+      return mark.lastEpoch();
+    }
+    for (EpochStart start : epochsOf(spansFrom(offset).get(0))) {
+      known = known < 0 || start.startOffset() <= offset ? start.epoch() : known;
+    }
+    return known;
+  }
+
+  /** See {@link LogEpochs#endOffsetForEpoch}. */
+  public EpochEnd endOffsetForEpoch(int epoch) throws HistoryException {
+    if (!mark.isActive()) {
+      return log.epochs().endOffsetForEpoch(epoch);
+    }
+    EpochEnd end = log.epochs().trueEndOffsetForEpoch(epoch);
+    // The local log knows only the last epochs below its start, and a new replica knows none.
+    if (!end.isUndefined()
+        && hasHistory()
+        && log.epochs().epochForOffset(end.endOffsetExclusive() - 1) < 0) {
+      end = endInHistory(epoch, end.endOffsetExclusive());
+    }
+    return !end.isUndefined() && end.endOffsetExclusive() <= startOffset()
+        ? new EpochEnd(epoch, startOffset())
+        : end;
+  }
+
+  /** The local epochs start at {@code knownFrom}, and are all later than {@code epoch}. */
+  private EpochEnd endInHistory(int epoch, long knownFrom) throws HistoryException {
+    if (mark.lastEpoch() >= 0 && epoch >= mark.lastEpoch()) {
+      return new EpochEnd(mark.lastEpoch(), knownFrom); // spares a consumer at the end the bucket
+    }
+    int before = epoch;
+    long endOffset = Math.min(knownFrom, mark.endOffset());
+    for (Catalog.Span span : downloads().catalog(id, mark, endOffset).from(startOffset())) {
+      RemoteObject object = span.object();
+      if (span.startOffset() >= knownFrom) {
+        break;
+      } else if (object != null
+          && object.lastEpoch() <= epoch
+          && object.endOffset() == span.endOffset()) {
+        before = object.lastEpoch();
+      } else if (object != null) {
+        for (EpochStart start : epochsOf(span)) {
+          if (start.epoch() > epoch) {
+            return new EpochEnd(before, Math.min(knownFrom, start.startOffset()));
+          }
+          before = start.epoch();
+        }
+      }
+    }
+    return new EpochEnd(before, knownFrom);
+  }
+
+  private List<EpochStart> epochsOf(Catalog.Span span) throws HistoryException {
+    RemoteObject object = downloads().objectOf(id, mark, span);
+    return object.firstEpoch() == object.lastEpoch()
+        ? List.of(new EpochStart(object.firstEpoch(), object.startOffset()))
+        : footerOf(span).epochs().stream()
+            .filter(start -> start.startOffset() < span.endOffset())
+            .toList();
+  }
+
+  /**
+   * Searches the records that only the bucket has, in the background. The log must have history.
+   *
+   * @param local what the same search has found in the local log, or null
+   * @return an action that cancels the search
+   */
+  public Runnable search(
+      long timestampMs, @Nullable TimestampedOffset local, Reply<Optional<TimestampedOffset>> reply)
+      throws HistoryException {
+    HistorySearch search =
+        new HistorySearch(id, timestampMs, local, startOffset(), log.logStartOffset());
+    if (!search.mayFindBelow(mark.summary().newestMs())) {
+      reply.succeed(Optional.ofNullable(local));
+      return () -> {};
+    }
+    Catalog.Span unused = spansFrom(log.logStartOffset() - 1).get(0);
+    List<Catalog.Span> spans = spansFrom(startOffset());
+    Catalog.Span hole = search.holeIn(spans);
+    if (hole != null) {
+      RemoteObject unusedObject = downloads().objectOf(id, mark, hole);
+    }
+    requireNonNull(tiers)
+        .bucket()
+        .run(Bucket.Lane.SEARCH, store -> search.run(store, spans), reply);
+    return search::cancel;
+  }
+
+  private Footer footerOf(Catalog.Span span) throws HistoryException {
+    return downloads().footer(id, downloads().objectOf(id, mark, span));
+  }
+
+  private List<Catalog.Span> spansFrom(long offset) throws HistoryException {
+    if (offset >= mark.endOffset()) {
+      throw downloads().notCovered(id, offset);
+    }
+    return downloads().catalog(id, mark, offset + 1).from(offset);
+  }
+
+  private Downloads downloads() {
+    return requireNonNull(tiers).downloads();
+  }
+}

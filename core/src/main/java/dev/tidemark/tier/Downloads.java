@@ -1,0 +1,141 @@
+package dev.tidemark.tier;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.env.Shard;
+import dev.tidemark.log.common.LogId;
+import dev.tidemark.metadata.TierMark;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** What one data shard has read from the bucket. Each method that misses starts a download. */
+public final class Downloads {
+  private static final int BYTES_PER_SPAN = 120;
+
+  /** A catalog with a hole is listed again after this time, since the object may be back. */
+  private static final long RELIST_MS = 10_000;
+
+  private static final int MAX_WINDOW = 16;
+  private static final int RANGES_PER_REQUEST = 4;
+
+  private final Shard shard;
+  private final Bucket bucket;
+  private final BadObjects badObjects;
+  private final IndexCache<LogId, Catalog> catalogs;
+  private final IndexCache<RemoteObject, Footer> footers;
+  private final RangeCache ranges;
+
+  Downloads(Shard shard, Bucket bucket, BadObjects badObjects, long maxBytes) {
+    this.shard = shard;
+    this.bucket = bucket;
+    this.badObjects = badObjects;
+    this.catalogs =
+        new IndexCache<>(shard, maxBytes / 4, one -> BYTES_PER_SPAN * (one.spans().size() + 4L));
+    this.footers = new IndexCache<>(shard, maxBytes / 8, one -> 2L * one.size());
+    this.ranges = new RangeCache(shard, bucket, maxBytes);
+  }
+
+  /** A catalog that holds for the mark's offsets below {@code endOffset}. */
+  public Catalog catalog(LogId log, TierMark mark, long endOffset) throws HistoryException {
+    return catalog(log, mark, entry -> !requireNonNull(entry.peek()).holdsFor(mark, endOffset));
+  }
+
+  private Catalog catalog(LogId log, TierMark mark, Predicate<Download<Catalog>> isOutdated)
+      throws HistoryException {
+    return catalogs
+        .entry(
+            log,
+            isOutdated,
+            reply ->
+                bucket.run(
+                    Bucket.Lane.INDEX,
+                    store -> Catalog.of(mark, RemoteObject.list(store, log)),
+                    reply))
+        .get();
+  }
+
+  /** Saves the leader a listing after its own upload. */
+  public void onCommitted(LogId log, RemoteObject object, TierMark extended) {
+    catalogs.update(
+        log,
+        known ->
+            known.holdsFor(extended, 0)
+                    && known.mark().head() == object.parent()
+                    && known.mark().endOffset() == object.startOffset()
+                ? known.plus(object, extended)
+                : known);
+  }
+
+  /** The span's object. A missing one is reported, and fails the read. */
+  RemoteObject objectOf(LogId log, TierMark mark, Catalog.Span span) throws HistoryException {
+    if (span.object() != null) {
+      return span.object();
+    }
+    Catalog unused = catalog(log, mark, entry -> entry.ageMs() >= RELIST_MS);
+    throw Download.failure(shard, badObjects.onMissing(log, span));
+  }
+
+  /** For offsets that the mark does not cover, as on a follower whose metadata is behind. */
+  HistoryException notCovered(LogId log, long offset) {
+    return Download.failure(
+        shard,
+        "Offset %d of %s is no longer on this broker, which does not know its object yet."
+            .formatted(offset, log));
+  }
+
+  Footer footer(LogId log, RemoteObject object) throws HistoryException {
+    return footerEntry(log, object).get();
+  }
+
+  private Download<Footer> footerEntry(LogId log, RemoteObject object) {
+    return footers.entry(
+        object,
+        entry -> false,
+        reply -> bucket.run(Bucket.Lane.INDEX, store -> Footer.read(store, log, object), reply));
+  }
+
+  RangeCache.Entry range(LogId log, RemoteObject object, Footer.Range range) {
+    return ranges.demand(log, object, range);
+  }
+
+  /**
+   * Downloads what follows a range that was read to its end.
+   *
+   * @param spans start with the one that has {@code offset}
+   * @param endOffset from here on the records are local
+   */
+  void readAhead(
+      LogId log, RangeCache.Entry finished, List<Catalog.Span> spans, long offset, long endOffset) {
+    int window = Math.min(MAX_WINDOW, Math.max(1, 2 * finished.window));
+    int ahead = 0;
+    for (Catalog.Span span : spans) {
+      long from = Math.max(offset, span.startOffset());
+      RemoteObject object = span.object();
+      Footer footer =
+          object == null || from >= endOffset || ahead >= window
+              ? null
+              : footerEntry(log, object).peek();
+      if (object == null || footer == null) {
+        return;
+      }
+      int last = footer.rangeAt(Math.min(endOffset, span.endOffset()) - 1);
+      for (int i = footer.rangeAt(from); i <= last && ahead < window; i++, ahead++) {
+        if (ranges.find(object, footer.ranges().get(i)) == null) {
+          int count = Math.min(Math.min(RANGES_PER_REQUEST, window), last + 1 - i);
+          boolean fits = ahead + count <= window;
+          if (!fits || !readAhead(log, object, footer.ranges().subList(i, i + count))) {
+            return; // one larger request follows later
+          }
+        }
+        requireNonNull(ranges.find(object, footer.ranges().get(i))).window = window;
+      }
+    }
+  }
+
+  private boolean readAhead(LogId log, RemoteObject object, List<Footer.Range> wanted) {
+    return ranges.readAhead(
+        log,
+        object,
+        wanted.stream().takeWhile(range -> ranges.find(object, range) == null).toList());
+  }
+}

@@ -1,0 +1,79 @@
+package dev.tidemark.tier;
+
+import dev.tidemark.env.Reply;
+import dev.tidemark.env.Shard;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import java.util.function.UnaryOperator;
+
+/** Keeps catalogs or footers while they are used, within a budget. Owned by the data shard. */
+final class IndexCache<K, V> {
+  /** An entry that was used this recently stays even above the budget, or no read could finish. */
+  private static final long PINNED_MS = 2_000;
+
+  private static final long MAX_IDLE_MS = 600_000;
+
+  private final Shard shard;
+  private final long maxBytes;
+  private final ToLongFunction<V> bytesOf;
+  private final Map<K, Download<V>> entries = new LinkedHashMap<>(16, 0.75f, true);
+  private boolean isTrimScheduled;
+
+  IndexCache(Shard shard, long maxBytes, ToLongFunction<V> bytesOf) {
+    this.shard = shard;
+    this.maxBytes = maxBytes;
+    this.bytesOf = bytesOf;
+  }
+
+  /** The entry, which {@code start} downloads if it is absent, has failed or is outdated. */
+  Download<V> entry(K key, Predicate<Download<V>> isOutdated, Consumer<Reply<V>> start) {
+    Download<V> entry = entries.get(key);
+    if (entry == null
+        || entry.isDueForRetry()
+        || (entry.peek() != null && isOutdated.test(entry))) {
+      entry = new Download<>(shard);
+      start.accept(entry);
+      entries.put(key, entry);
+      trimLater();
+    }
+    return entry;
+  }
+
+  /** Replaces a downloaded value. */
+  void update(K key, UnaryOperator<V> change) {
+    Download<V> entry = entries.get(key);
+    V value = entry == null ? null : entry.peek();
+    if (entry != null && value != null) {
+      entry.succeed(change.apply(value));
+    }
+  }
+
+  private void trimLater() {
+    if (!isTrimScheduled && !entries.isEmpty()) {
+      shard.timers().schedule(PINNED_MS, this::trim);
+      isTrimScheduled = true;
+    }
+  }
+
+  private void trim() {
+    isTrimScheduled = false;
+    long bytes = entries.values().stream().mapToLong(this::bytesOf).sum();
+    for (Iterator<Download<V>> oldest = entries.values().iterator(); oldest.hasNext(); ) {
+      Download<V> entry = oldest.next();
+      if (entry.isDone() && entry.idleMs() >= (bytes > maxBytes ? PINNED_MS : MAX_IDLE_MS)) {
+        bytes -= bytesOf(entry);
+        oldest.remove();
+      }
+    }
+    trimLater();
+  }
+
+  private long bytesOf(Download<V> entry) {
+    V value = entry.peek();
+    return value == null ? 0 : bytesOf.applyAsLong(value);
+  }
+}
