@@ -7,6 +7,7 @@ import dev.tidemark.server.contract.PartitionFacts;
 import dev.tidemark.server.link.LeaderReports;
 import dev.tidemark.server.link.TopicFacts;
 import dev.tidemark.server.survey.ClusterCalls;
+import dev.tidemark.server.survey.OffsetListing;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,12 +20,11 @@ import java.util.TreeMap;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.message.ListOffsetsRequestData;
-import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /**
@@ -189,27 +189,14 @@ final class EpochEnds {
     if (partitions.isEmpty()) {
       return ends;
     }
-    Map<TopicPartition, ListOffsetsRequestData.ListOffsetsPartition> latest = new HashMap<>();
-    for (TopicPartition key : partitions) {
-      latest.put(
-          key,
-          new ListOffsetsRequestData.ListOffsetsPartition()
-              .setPartitionIndex(key.partition())
-              .setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP));
-    }
-    var request =
-        new ListOffsetsRequestData()
-            .setReplicaId(-1)
-            .setTopics(ListOffsetsRequest.toListOffsetsTopics(latest));
-    var response =
-        (ListOffsetsResponseData) site.calls().call(leader, request, ClusterCalls.TIMEOUT_MS);
-    for (var topic : response.topics()) {
-      for (var one : topic.partitions()) {
-        TopicPartition key = new TopicPartition(topic.name(), one.partitionIndex());
-        ClusterCalls.check(
-            "ListOffsets for %s in %s".formatted(key, site.side()), one.errorCode(), null);
-        ends.put(key, one.offset());
-      }
+    var request = OffsetListing.request(partitions, ListOffsetsRequest.LATEST_TIMESTAMP);
+    ApiMessage response = site.calls().call(leader, request, ClusterCalls.TIMEOUT_MS);
+    for (var one : OffsetListing.results(response).entrySet()) {
+      ClusterCalls.check(
+          "ListOffsets for %s in %s".formatted(one.getKey(), site.side()),
+          one.getValue().errorCode(),
+          null);
+      ends.put(one.getKey(), one.getValue().offset());
     }
     return ends;
   }

@@ -2,7 +2,7 @@ package dev.tidemark.cli.link;
 
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.FailureText;
-import dev.tidemark.cli.common.TextTable;
+import dev.tidemark.cli.common.RetryTimer;
 import dev.tidemark.server.diagnosis.Phrases;
 import dev.tidemark.server.link.LeaderReports;
 import java.io.IOException;
@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 final class Polling {
   private static final long INTERVAL_MS = 100;
   private static final long MAX_INTERVAL_MS = 2_000;
-  private static final long NOTICE_INTERVAL_MS = 5_000;
 
   private final Duration timeout;
   private long deadlineMs;
@@ -37,8 +36,7 @@ final class Polling {
 
   /** Brokers may restart meanwhile, so only a denial ends the wait early. */
   void until(Check check) throws CommandException, IOException, InterruptedException {
-    long startMs = LeaderReports.nowMs();
-    long nextNoticeMs = startMs + NOTICE_INTERVAL_MS;
+    RetryTimer timer = new RetryTimer(true);
     while (true) {
       String missing;
       try {
@@ -49,21 +47,16 @@ final class Polling {
         }
         missing = FailureText.clause(e);
       }
-      long nowMs = LeaderReports.nowMs();
       if (missing == null) {
         return;
       }
-      if (nowMs >= deadlineMs) {
+      if (LeaderReports.nowMs() >= deadlineMs) {
         throw CommandException.failed(
             "timed out after %s s: %s"
                 .formatted(Phrases.number(timeout.toMillis() / 1000.0), missing));
       }
-      if (nowMs >= nextNoticeMs) {
-        System.err.println("Waiting: " + TextTable.escape(missing) + ".");
-        nextNoticeMs = nowMs + NOTICE_INTERVAL_MS;
-      }
       // Each check may describe every topic, so a long wait polls less often.
-      Thread.sleep(Math.min(MAX_INTERVAL_MS, INTERVAL_MS + (nowMs - startMs) / 50));
+      timer.pause(missing, Math.min(MAX_INTERVAL_MS, INTERVAL_MS + timer.elapsedMs() / 50));
     }
   }
 }

@@ -9,6 +9,7 @@ import dev.tidemark.repair.scrub.CheckQuery;
 import dev.tidemark.server.call.Caller;
 import dev.tidemark.server.diagnosis.Phrases;
 import dev.tidemark.server.survey.ClusterCalls;
+import dev.tidemark.server.survey.OffsetListing;
 import dev.tidemark.server.survey.Survey;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -24,13 +25,8 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
-import org.apache.kafka.common.message.ListOffsetsRequestData;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
-import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /**
  * Compares the replicas of one partition after another, at a limited read rate, and reports
@@ -155,21 +151,9 @@ public final class ClusterVerification {
 
   private long offsetFor(int leaderId, TopicPartition partition, long timestampMs)
       throws IOException {
-    var wanted =
-        new ListOffsetsPartition()
-            .setPartitionIndex(partition.partition())
-            .setTimestamp(timestampMs);
-    var request =
-        new ListOffsetsRequestData()
-            .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
-            .setTopics(
-                List.of(
-                    new ListOffsetsTopic()
-                        .setName(partition.topic())
-                        .setPartitions(List.of(wanted))));
-    var response =
-        (ListOffsetsResponseData) call(survey.broker(leaderId), request, LIST_OFFSETS_VERSION);
-    var result = response.topics().get(0).partitions().get(0);
+    var request = OffsetListing.request(List.of(partition), timestampMs);
+    var result =
+        OffsetListing.onlyResult(call(survey.broker(leaderId), request, LIST_OFFSETS_VERSION));
     ClusterCalls.check("ListOffsets", result.errorCode(), null);
     return result.offset();
   }

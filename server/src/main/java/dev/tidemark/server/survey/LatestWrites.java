@@ -8,8 +8,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.message.ListOffsetsRequestData;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
@@ -21,26 +19,17 @@ public final class LatestWrites {
   /** Sends one request to each leader. Omits the partitions of a leader that does not respond. */
   public static Map<TopicPartition, Long> of(
       ClusterCalls calls, Survey survey, Set<TopicPartition> partitions) {
-    Map<Integer, Map<TopicPartition, ListOffsetsPartition>> byLeader = new HashMap<>();
+    Map<Integer, List<TopicPartition>> byLeader = new HashMap<>();
     for (TopicPartition partition : partitions) {
       PartitionFacts facts = survey.partitions().get(partition);
       if (facts != null && survey.isServed(partition)) {
-        byLeader
-            .computeIfAbsent(facts.leader(), id -> new HashMap<>())
-            .put(
-                partition,
-                new ListOffsetsPartition()
-                    .setPartitionIndex(partition.partition())
-                    .setTimestamp(ListOffsetsRequest.MAX_TIMESTAMP));
+        byLeader.computeIfAbsent(facts.leader(), id -> new ArrayList<>()).add(partition);
       }
     }
     List<CompletableFuture<ApiMessage>> pending = new ArrayList<>();
     byLeader.forEach(
         (id, asked) -> {
-          var request =
-              new ListOffsetsRequestData()
-                  .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
-                  .setTopics(ListOffsetsRequest.toListOffsetsTopics(asked));
+          var request = OffsetListing.request(asked, ListOffsetsRequest.MAX_TIMESTAMP);
           pending.add(
               ClusterCalls.async(
                       () -> calls.call(survey.broker(id), request, ClusterCalls.TIMEOUT_MS))
@@ -48,14 +37,8 @@ public final class LatestWrites {
         });
     Map<TopicPartition, Long> timesMs = new HashMap<>();
     for (CompletableFuture<ApiMessage> response : pending) {
-      for (var topic : ((ListOffsetsResponseData) response.join()).topics()) {
-        topic
-            .partitions()
-            .forEach(
-                one ->
-                    timesMs.put(
-                        new TopicPartition(topic.name(), one.partitionIndex()), one.timestamp()));
-      }
+      OffsetListing.results(response.join())
+          .forEach((partition, result) -> timesMs.put(partition, result.timestamp()));
     }
     return timesMs;
   }

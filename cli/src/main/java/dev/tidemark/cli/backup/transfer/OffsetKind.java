@@ -3,6 +3,7 @@ package dev.tidemark.cli.backup.transfer;
 import dev.tidemark.cli.common.FailureText;
 import dev.tidemark.server.diagnosis.Phrases;
 import dev.tidemark.server.link.TopicFacts;
+import dev.tidemark.server.survey.OffsetListing;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -12,10 +13,6 @@ import java.util.Map;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.message.ListOffsetsRequestData;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
-import org.apache.kafka.common.message.ListOffsetsResponseData;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /** The offsets of a partition that ListOffsets returns. */
@@ -72,35 +69,19 @@ public enum OffsetKind {
 
   private Map<TopicPartition, Long> request(Leaders leaders, List<TopicPartition> partitions)
       throws IOException {
-    Map<TopicPartition, ListOffsetsPartition> queries = new HashMap<>();
+    Map<TopicPartition, Integer> epochs = new HashMap<>();
     for (TopicPartition partition : partitions) {
-      queries.put(
-          partition,
-          new ListOffsetsPartition()
-              .setPartitionIndex(partition.partition())
-              .setCurrentLeaderEpoch(leaders.of(partition).epoch())
-              .setTimestamp(
-                  this == LOG_START
-                      ? ListOffsetsRequest.EARLIEST_TIMESTAMP
-                      : ListOffsetsRequest.LATEST_TIMESTAMP));
+      epochs.put(partition, leaders.of(partition).epoch());
     }
-    var request =
-        new ListOffsetsRequestData()
-            .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
-            .setTopics(ListOffsetsRequest.toListOffsetsTopics(queries));
+    long timestamp =
+        this == LOG_START
+            ? ListOffsetsRequest.EARLIEST_TIMESTAMP
+            : ListOffsetsRequest.LATEST_TIMESTAMP;
+    var request = OffsetListing.request(partitions, timestamp, epochs);
     if (this == LAST_STABLE) {
       request.setIsolationLevel(IsolationLevel.READ_COMMITTED.id());
     }
     Node leader = leaders.of(partitions.get(0)).node();
-    Map<TopicPartition, Long> offsets = new HashMap<>();
-    for (var topic : ((ListOffsetsResponseData) leaders.call(leader, request, VERSION)).topics()) {
-      topic.partitions().stream()
-          .filter(one -> one.errorCode() == Errors.NONE.code())
-          .forEach(
-              one ->
-                  offsets.put(
-                      new TopicPartition(topic.name(), one.partitionIndex()), one.offset()));
-    }
-    return offsets;
+    return OffsetListing.offsets(leaders.call(leader, request, VERSION));
   }
 }

@@ -1,7 +1,7 @@
 package dev.tidemark.cli.backup.transfer;
 
 import dev.tidemark.cli.common.FailureText;
-import dev.tidemark.cli.common.TextTable;
+import dev.tidemark.cli.common.RetryTimer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
@@ -13,7 +13,6 @@ import org.apache.kafka.common.errors.RetriableException;
 public record Retries(Duration timeout) {
   private static final long FIRST_BACKOFF_MS = 20;
   private static final long MAX_BACKOFF_MS = 1_000;
-  private static final long NOTICE_NS = 5_000_000_000L;
 
   /** An idempotent exchange with the cluster. It must not touch files. */
   public interface Attempt<T> {
@@ -23,8 +22,7 @@ public record Retries(Duration timeout) {
   /** Repeats until the timeout, unless a broker's error is final. */
   public <T> T call(String action, Attempt<T> attempt)
       throws ClusterException, InterruptedException {
-    long startNs = System.nanoTime();
-    boolean hasNoticed = false;
+    RetryTimer timer = new RetryTimer(false);
     for (long backoffMs = FIRST_BACKOFF_MS; ; backoffMs = Math.min(MAX_BACKOFF_MS, 2 * backoffMs)) {
       try {
         return attempt.run();
@@ -37,15 +35,10 @@ public record Retries(Duration timeout) {
                 .formatted(
                     action,
                     FailureText.clause(cause instanceof AuthorizationException ? cause : e));
-        long waitedNs = System.nanoTime() - startNs;
-        if (isFinal || waitedNs >= timeout.toNanos()) {
+        if (isFinal || timer.elapsedMs() >= timeout.toMillis()) {
           throw new ClusterException(problem, cause);
         }
-        if (!hasNoticed && waitedNs >= NOTICE_NS) {
-          System.err.println("Waiting: " + TextTable.escape(problem) + ".");
-          hasNoticed = true;
-        }
-        Thread.sleep(backoffMs);
+        timer.pause(problem, backoffMs);
       }
     }
   }
