@@ -2,6 +2,7 @@ package dev.tidemark.cli.cluster;
 
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.TimeConverter;
+import dev.tidemark.server.survey.OffsetTarget;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
@@ -23,22 +24,6 @@ public final class Position {
   private Position(@Nullable Long offset, @Nullable Long timeMs) {
     this.offset = offset;
     this.timeMs = timeMs;
-  }
-
-  /**
-   * A position in one partition.
-   *
-   * @param offset may lie outside the log, which spans {@code earliest} to {@code latest}
-   */
-  public record Resolved(TopicPartition partition, long offset, long earliest, long latest) {
-    /** The closest offset within the log. */
-    public long nearest() {
-      return Math.max(earliest, Math.min(offset, latest));
-    }
-
-    public Resolved at(long other) {
-      return new Resolved(partition, other, earliest, latest);
-    }
   }
 
   /** Parses the value of {@code option}. */
@@ -65,7 +50,7 @@ public final class Position {
   }
 
   public boolean isInFuture() {
-    return timeMs != null && timeMs > System.currentTimeMillis();
+    return timeMs != null && OffsetTarget.isInFuture(timeMs);
   }
 
   public boolean isOffset() {
@@ -73,27 +58,25 @@ public final class Position {
   }
 
   /** A time stands for the first record at or after it, or for the end if there is none. */
-  public List<Resolved> resolve(Admin admin, List<TopicPartition> partitions)
+  public List<OffsetTarget> resolve(Admin admin, List<TopicPartition> partitions)
       throws CommandException, InterruptedException {
     Offsets starts = new Offsets(admin, partitions, OffsetSpec.earliest(), Offsets.TIMEOUT_MS);
     Offsets ends = new Offsets(admin, partitions, OffsetSpec.latest(), Offsets.TIMEOUT_MS);
-    List<Resolved> resolved = new ArrayList<>();
+    List<OffsetTarget> resolved = new ArrayList<>();
     for (TopicPartition partition : partitions) {
       long earliest = starts.of(partition);
       long latest = ends.of(partition);
       long named = offset != null ? offset : equals(EARLIEST) ? earliest : latest;
-      resolved.add(new Resolved(partition, named, earliest, latest));
+      resolved.add(new OffsetTarget(partition, named, earliest, latest));
     }
     if (timeMs == null) {
       return resolved;
     }
-    // The search follows the lookup of the ends, so that "no such record" holds up to each end.
     Offsets found =
         new Offsets(admin, partitions, OffsetSpec.forTimestamp(timeMs), Offsets.TIMEOUT_MS);
     for (int i = 0; i < resolved.size(); i++) {
-      Resolved one = resolved.get(i);
-      long first = found.of(one.partition());
-      resolved.set(i, first < 0 ? one : one.at(Math.min(first, one.latest())));
+      OffsetTarget one = resolved.get(i);
+      resolved.set(i, one.atTime(found.of(one.partition())));
     }
     return resolved;
   }

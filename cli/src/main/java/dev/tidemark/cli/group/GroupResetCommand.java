@@ -3,7 +3,6 @@ package dev.tidemark.cli.group;
 import dev.tidemark.cli.cluster.ClusterState;
 import dev.tidemark.cli.cluster.Groups;
 import dev.tidemark.cli.cluster.Position;
-import dev.tidemark.cli.cluster.Position.Resolved;
 import dev.tidemark.cli.cluster.Topics;
 import dev.tidemark.cli.common.AdminCommand;
 import dev.tidemark.cli.common.CommandException;
@@ -11,6 +10,7 @@ import dev.tidemark.cli.common.OutputOptions;
 import dev.tidemark.cli.common.TextTable;
 import dev.tidemark.cli.common.TimeConverter;
 import dev.tidemark.server.survey.HiddenTopics;
+import dev.tidemark.server.survey.OffsetTarget;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -107,10 +107,10 @@ final class GroupResetCommand extends AdminCommand {
     }
     share = share || type == GroupType.SHARE;
     committed = share && type != GroupType.SHARE ? Map.of() : Groups.offsets(admin, name, type);
-    List<Resolved> targets = targets(admin);
+    List<OffsetTarget> targets = targets(admin);
     requirePlausible(targets);
     Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
-    for (Resolved one : targets) {
+    for (OffsetTarget one : targets) {
       offsets.put(one.partition(), new OffsetAndMetadata(one.nearest()));
       if (one.nearest() != one.offset()) {
         notes.add(
@@ -129,7 +129,7 @@ final class GroupResetCommand extends AdminCommand {
   }
 
   /** A position beyond the end skips the group's whole backlog, which suits only a near miss. */
-  private void requirePlausible(List<Resolved> targets) throws CommandException {
+  private void requirePlausible(List<OffsetTarget> targets) throws CommandException {
     if (position.isOffset()
         && targets.stream()
             .allMatch(
@@ -147,7 +147,7 @@ final class GroupResetCommand extends AdminCommand {
     }
   }
 
-  private List<Resolved> targets(Admin admin) throws CommandException, InterruptedException {
+  private List<OffsetTarget> targets(Admin admin) throws CommandException, InterruptedException {
     if (topic != null && shift == null) {
       return position.resolve(admin, Topics.partitions(admin, topic, partitions));
     }
@@ -170,17 +170,17 @@ final class GroupResetCommand extends AdminCommand {
       notes.add(HiddenTopics.CAUSE + "; the group's offsets in those stay as they are.");
     }
     selected.sort(ClusterState.ORDER);
-    List<Resolved> targets = new ArrayList<>();
-    for (Resolved one : position.resolve(admin, selected)) {
+    List<OffsetTarget> targets = new ArrayList<>();
+    for (OffsetTarget one : position.resolve(admin, selected)) {
       Long before = committed.get(one.partition());
       targets.add(shift == null || before == null ? one : one.at(before + shift));
     }
     return targets;
   }
 
-  private void printText(List<Resolved> targets) {
+  private void printText(List<OffsetTarget> targets) {
     TextTable table = new TextTable("GROUP", "TOPIC", "PARTITION", "NEW-OFFSET", "OLD-OFFSET");
-    for (Resolved one : targets) {
+    for (OffsetTarget one : targets) {
       table.add(
           name,
           one.partition().topic(),
@@ -191,7 +191,7 @@ final class GroupResetCommand extends AdminCommand {
     table.print();
   }
 
-  private Map<String, @Nullable Object> document(Resolved target) {
+  private Map<String, @Nullable Object> document(OffsetTarget target) {
     Map<String, @Nullable Object> document = new LinkedHashMap<>();
     document.put("topic", target.partition().topic());
     document.put("partition", target.partition().partition());

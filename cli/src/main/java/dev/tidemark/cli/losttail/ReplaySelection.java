@@ -2,6 +2,7 @@ package dev.tidemark.cli.losttail;
 
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.protocol.batch.StoredRecords.Stored;
+import dev.tidemark.server.survey.ReplayVerdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -69,15 +70,12 @@ final class ReplaySelection {
 
   private static @Nullable String skipReason(
       Stored record, @Nullable Long resentAt, boolean withTransactional) {
-    if (record.control()) {
-      return "a transaction marker";
-    }
-    if (resentAt != null) {
-      return "resent at " + resentAt;
-    }
-    // Outside its transaction, the record would be visible even if the transaction was aborted.
-    return record.transactional() && !withTransactional
-        ? "part of a transaction; see --include-transactional"
-        : null;
+    return switch (ReplayVerdict.of(
+        record.control(), resentAt != null, record.transactional(), withTransactional)) {
+      case WRITE -> null;
+      case SKIP_MARKER -> "a transaction marker";
+      case SKIP_RESENT -> "resent at " + resentAt;
+      case SKIP_TRANSACTIONAL -> "part of a transaction; see --include-transactional";
+    };
   }
 }

@@ -1,12 +1,12 @@
 package dev.tidemark.cli.topic;
 
 import dev.tidemark.cli.cluster.Position;
-import dev.tidemark.cli.cluster.Position.Resolved;
 import dev.tidemark.cli.cluster.Topics;
 import dev.tidemark.cli.common.AdminCommand;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.OutputOptions;
 import dev.tidemark.cli.common.TextTable;
+import dev.tidemark.server.survey.OffsetTarget;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -81,8 +81,8 @@ final class TopicDeleteRecordsCommand extends AdminCommand {
           "%s has cleanup.policy=compact, which forbids this; write tombstones, or set cleanup.policy=compact,delete, which also enables retention"
               .formatted(name));
     }
-    List<Resolved> targets = position.resolve(admin, selected);
-    for (Resolved one : targets) {
+    List<OffsetTarget> targets = position.resolve(admin, selected);
+    for (OffsetTarget one : targets) {
       if (one.offset() > one.latest()) {
         throw CommandException.failed(
             "%s ends at offset %d, before %d, so nothing was deleted; to delete all records, give --before latest"
@@ -90,7 +90,7 @@ final class TopicDeleteRecordsCommand extends AdminCommand {
       }
     }
     List<String> failures = new ArrayList<>();
-    List<Resolved> done = dryRun ? targets : delete(admin, targets, failures);
+    List<OffsetTarget> done = dryRun ? targets : delete(admin, targets, failures);
     if (!done.isEmpty()) {
       output.print(
           done.stream().map(TopicDeleteRecordsCommand::document).toList(), () -> printText(done));
@@ -106,14 +106,15 @@ final class TopicDeleteRecordsCommand extends AdminCommand {
   }
 
   /** Returns the partitions in which the deletion succeeded. */
-  private static List<Resolved> delete(Admin admin, List<Resolved> targets, List<String> failures)
+  private static List<OffsetTarget> delete(
+      Admin admin, List<OffsetTarget> targets, List<String> failures)
       throws CommandException, InterruptedException {
     Map<TopicPartition, RecordsToDelete> request = new HashMap<>();
     targets.forEach(
         one -> request.put(one.partition(), RecordsToDelete.beforeOffset(one.nearest())));
     var results = admin.deleteRecords(request).lowWatermarks();
-    List<Resolved> done = new ArrayList<>();
-    for (Resolved one : targets) {
+    List<OffsetTarget> done = new ArrayList<>();
+    for (OffsetTarget one : targets) {
       try {
         var unused = await(Objects.requireNonNull(results.get(one.partition())));
         done.add(one);
@@ -127,15 +128,15 @@ final class TopicDeleteRecordsCommand extends AdminCommand {
     return done;
   }
 
-  private void printText(List<Resolved> done) {
+  private void printText(List<OffsetTarget> done) {
     TextTable table = new TextTable("TOPIC", "PARTITION", "OLD-START", "NEW-START", "END");
-    for (Resolved one : done) {
+    for (OffsetTarget one : done) {
       table.add(name, one.partition().partition(), one.earliest(), one.nearest(), one.latest());
     }
     table.print();
   }
 
-  private static Map<String, Object> document(Resolved one) {
+  private static Map<String, Object> document(OffsetTarget one) {
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("topic", one.partition().topic());
     document.put("partition", one.partition().partition());

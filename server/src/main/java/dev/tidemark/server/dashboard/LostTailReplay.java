@@ -3,6 +3,7 @@ package dev.tidemark.server.dashboard;
 import dev.tidemark.replica.losttail.LostTailEntry;
 import dev.tidemark.server.http.HttpException;
 import dev.tidemark.server.survey.LostTailId;
+import dev.tidemark.server.survey.ReplayVerdict;
 import dev.tidemark.server.survey.ResentSearch;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
@@ -10,6 +11,8 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
@@ -78,18 +81,16 @@ record LostTailReplay(BrokerCalls.Peer leader, TopicPartition partition) {
         new ResentSearch(plain.stream().flatMap(ResentSearch::sequencesOf).toList());
     resent.run(
         leader.caller(), leader.node(), partition, all.isEmpty() ? 0 : all.get(0).baseOffset());
-    List<RecordBatch> missing =
-        plain.stream()
-            .filter(
-                batch ->
-                    batch.baseSequence() < 0
-                        || !ResentSearch.sequencesOf(batch).allMatch(resent.found()::containsKey))
-            .toList();
+    Map<ReplayVerdict, List<RecordBatch>> byVerdict =
+        all.stream().collect(Collectors.groupingBy(batch -> verdict(batch, resent)));
+    List<RecordBatch> missing = byVerdict.getOrDefault(ReplayVerdict.WRITE, List.of());
     List<String> effects =
         List.of(
             "Write %d records to the end of %s.".formatted(records(missing), partition),
             "Skip %d that their producer has resent, and %d of transactions."
-                .formatted(records(plain) - records(missing), records(all) - records(plain)));
+                .formatted(
+                    records(byVerdict.getOrDefault(ReplayVerdict.SKIP_RESENT, List.of())),
+                    records(byVerdict.getOrDefault(ReplayVerdict.SKIP_TRANSACTIONAL, List.of()))));
     List<String> warnings =
         List.of(
             "In a compacted topic, these records replace newer values.",
@@ -97,6 +98,15 @@ record LostTailReplay(BrokerCalls.Peer leader, TopicPartition partition) {
                 + id
                 + "'.");
     return Change.of(effects, warnings, effects.toString(), () -> write(missing));
+  }
+
+  /** A batch is written whole, so it counts as resent only if all its records are. */
+  private static ReplayVerdict verdict(RecordBatch batch, ResentSearch resent) {
+    boolean isResent =
+        !batch.isTransactional()
+            && batch.baseSequence() >= 0
+            && ResentSearch.sequencesOf(batch).allMatch(resent.found()::containsKey);
+    return ReplayVerdict.of(batch.isControlBatch(), isResent, batch.isTransactional(), false);
   }
 
   private static int records(List<RecordBatch> batches) {

@@ -1,6 +1,7 @@
 package dev.tidemark.server.dashboard;
 
 import dev.tidemark.server.http.HttpException;
+import dev.tidemark.server.survey.OffsetTarget;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,19 +52,16 @@ record OffsetReset(PageRoutes.Request in, GroupDescription group, String topic) 
             .number("partition", 0, in.layout().requireTopic(topic).partitions().size() - 1, -1);
     List<TopicPartition> partitions =
         in.layout().partitionsOf(topic).filter(one -> only < 0 || one.partition() == only).toList();
-    List<Long> starts = offsets(partitions, ListOffsetsRequest.EARLIEST_TIMESTAMP);
-    List<Long> targets =
-        targets(partitions, starts, offsets(partitions, ListOffsetsRequest.LATEST_TIMESTAMP));
     Map<Integer, Long> offsets = new TreeMap<>();
     List<String> effects = new ArrayList<>();
     long skipped = 0;
-    for (int i = 0; i < partitions.size(); i++) {
-      Long old = group.committed().get(partitions.get(i));
-      offsets.put(partitions.get(i).partition(), targets.get(i));
+    for (OffsetTarget target : targets(partitions)) {
+      Long old = group.committed().get(target.partition());
+      offsets.put(target.partition().partition(), target.nearest());
       effects.add(
           "%s: %s -> %s"
-              .formatted(partitions.get(i), Objects.toString(old, "no offset"), targets.get(i)));
-      skipped += Math.max(0, targets.get(i) - Math.max(starts.get(i), old == null ? 0 : old));
+              .formatted(target.partition(), Objects.toString(old, "no offset"), target.nearest()));
+      skipped += target.skippedFrom(old);
     }
     return Change.of(
         effects,
@@ -77,27 +75,36 @@ record OffsetReset(PageRoutes.Request in, GroupDescription group, String topic) 
         () -> commit(offsets));
   }
 
-  private List<Long> targets(List<TopicPartition> partitions, List<Long> starts, List<Long> ends) {
+  private List<OffsetTarget> targets(List<TopicPartition> partitions) {
+    List<Long> starts = offsets(partitions, ListOffsetsRequest.EARLIEST_TIMESTAMP);
+    List<Long> ends = offsets(partitions, ListOffsetsRequest.LATEST_TIMESTAMP);
+    List<OffsetTarget> latest =
+        IntStream.range(0, partitions.size())
+            .mapToObj(
+                i -> new OffsetTarget(partitions.get(i), ends.get(i), starts.get(i), ends.get(i)))
+            .toList();
     if (in.parameters().has("timestamp")) {
       long timestamp = in.parameters().number("timestamp", 0, Long.MAX_VALUE);
-      if (timestamp > System.currentTimeMillis()) {
+      if (OffsetTarget.isInFuture(timestamp)) {
         throw HttpException.invalid(
             "That time is in the future. To skip all records, give latest.");
       }
       List<Long> found = offsets(partitions, timestamp);
       return IntStream.range(0, found.size())
-          .mapToObj(i -> found.get(i) < 0 ? ends.get(i) : found.get(i))
+          .mapToObj(i -> latest.get(i).atTime(found.get(i)))
           .toList();
     }
     String to = in.parameters().text("to");
     if (to.equals("earliest") || to.equals("latest")) {
-      return to.equals("earliest") ? starts : ends;
+      return to.equals("earliest")
+          ? latest.stream().map(one -> one.at(one.earliest())).toList()
+          : latest;
     }
     if (partitions.size() > 1 || !to.matches("\\d+")) {
       throw HttpException.invalid(
           "Give earliest, latest, a time such as 2026-01-31 09:00, or an offset with its partition.");
     }
-    return List.of(in.parameters().number("to", starts.get(0), ends.get(0)));
+    return List.of(latest.get(0).at(in.parameters().number("to", starts.get(0), ends.get(0))));
   }
 
   private List<Long> offsets(List<TopicPartition> partitions, long timestamp) {
