@@ -46,8 +46,12 @@ class NetworkCutTest {
   }
 
   private void create(String topic, List<Integer> replicas) {
+    create(topic, replicas, Map.of());
+  }
+
+  private void create(String topic, List<Integer> replicas, Map<String, String> configs) {
     int id = replicas.get(0);
-    var request = AdminRequests.createTopic(topic, List.of(replicas), Map.of());
+    var request = AdminRequests.createTopic(topic, List.of(replicas), configs);
     assertThat(
             AdminErrors.first(
                 cluster.call(id, ApiKeys.CREATE_TOPICS, 7, request, ApiMessage.class)))
@@ -183,6 +187,29 @@ class NetworkCutTest {
     List<Integer> listed = response.brokers().stream().map(one -> one.nodeId()).toList();
     assertThat(listed).hasSize(2).doesNotContain(broker.id()).contains(response.controllerId());
     assertThat(leadersOf(response, "t")).contains(-1).doesNotContain(broker.id());
+  }
+
+  /**
+   * Kafka lists no fenced broker either, and a client without errors asks only every five minutes.
+   */
+  @Test
+  void aClientThatKnowsOnlyADeadBrokerBootstrapsAgain() throws IOException {
+    watched = WatchedCluster.withOneVoter(1);
+    cluster = watched.cluster;
+    create(TOPIC, List.of(2, 1, 3), Map.of("min.insync.replicas", "1"));
+    List<ClusterNode> others = List.of(cluster.node(1), cluster.node(3));
+    others.forEach(ClusterNode::kill);
+    watched.msUntil(() -> watched.fenced.size() == 2);
+    watched.runForMs(500);
+    assertThat(cluster.metadata(2, TOPIC).brokers()).hasSize(1);
+    RoutingClient client = new RoutingClient(cluster, TOPIC, Work.PRODUCE, 20);
+    watched.msUntil(() -> client.successes() > 0);
+    others.forEach(ClusterNode::start);
+    watched.msUntil(() -> state(TOPIC).isr.length == 3);
+
+    cluster.node(2).kill();
+
+    assertThat(pausesMs(List.of(client), 8_000)[0]).isLessThan(4_000);
   }
 
   @Test

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * A client of one partition that finds its broker as Kafka's Java client does, with the default
  * timeouts. It asks only the listed brokers to which it is connected, as long as there is one, and
  * believes them. It connects to a leader when it needs it, and has no other knowledge of the
- * cluster.
+ * cluster. Brokers list only those that are not fenced, so all listed ones may be gone later. It
+ * then bootstraps again, as Java does since 4.0 (KIP-899).
  */
 public final class RoutingClient {
   private static final long REQUEST_TIMEOUT_MS = 30_000;
@@ -46,6 +47,8 @@ public final class RoutingClient {
   private final long pauseMs;
   private final Set<Integer> connected = new TreeSet<>();
   private final Map<Integer, Long> connectedAtNs = new HashMap<>();
+  private final Map<Integer, Long> failedAtNs = new HashMap<>();
+  private final List<Integer> bootstrapServers;
   private List<Integer> listed;
   private int leader = NONE;
   private int leaderEpoch = NONE;
@@ -57,7 +60,8 @@ public final class RoutingClient {
   public RoutingClient(SimulatedCluster cluster, String topic, Work work, long pauseMs) {
     this.client = new ClusterClient(cluster, "routing-" + topic + "-" + work, topic);
     this.work = work;
-    this.listed = client.nodes().stream().map(ClusterNode::id).toList();
+    this.bootstrapServers = client.nodes().stream().map(ClusterNode::id).toList();
+    this.listed = bootstrapServers;
     this.pauseMs = pauseMs;
     client.execute(this::next);
   }
@@ -175,6 +179,18 @@ public final class RoutingClient {
     client.after(backoffMs, this::next);
   }
 
+  /** Java bootstraps again only while every broker that it knows is in its reconnect backoff. */
+  private void onFailed(int nodeId) {
+    connected.remove(nodeId);
+    long nowNs = client.nowNs();
+    failedAtNs.put(nodeId, nowNs);
+    failedAtNs.values().removeIf(atNs -> nowNs - atNs > MAX_BACKOFF_MS * 1_000_000);
+    if (failedAtNs.keySet().containsAll(listed) && listed.stream().noneMatch(connected::contains)) {
+      listed = bootstrapServers;
+      leader = NONE;
+    }
+  }
+
   private void call(
       int nodeId,
       ApiKeys api,
@@ -193,7 +209,7 @@ public final class RoutingClient {
         REQUEST_TIMEOUT_MS,
         response -> {
           if (response == null) {
-            connected.remove(nodeId);
+            onFailed(nodeId);
           }
           // A later event, since the callback for a lost connection follows this one.
           client.execute(() -> then.accept(response));
