@@ -151,7 +151,15 @@ public final class RaftMetadataLog implements MetadataLog {
   /** Stops this node for good if it is a copy of a running voter. Call once it is listening. */
   public void checkForCopy() {
     if (node != null && config.canVote()) {
-      node.storedAddress().ifPresent(at -> copyCheck.start(at, dialer, this::excludeAsCopy));
+      node.storedAddress()
+          .ifPresent(at -> copyCheck.start(at, dialer, this::excludeAsCopy, this::onNoCopy));
+    }
+  }
+
+  /** Only now, since a copy that reported its address would draw the original's requests. */
+  private void onNoCopy() {
+    if (node != null) {
+      node.reportAddressWhileMoved();
     }
   }
 
@@ -214,7 +222,7 @@ public final class RaftMetadataLog implements MetadataLog {
       onResponse.accept(RaftApis.errorResponse(request, Errors.BROKER_NOT_AVAILABLE));
     } else if (ControllerStatus.isRequested(request, config.clusterId())) {
       copyCheck.onStatusRequest(request);
-      onResponse.accept(current.status(lineage.own()).toResponse());
+      onResponse.accept(current.respondWithStatus(request, lineage.own()));
     } else if (lineage.rejects(request)) {
       ApiMessage rejection = RaftApis.errorResponse(request, Errors.INCONSISTENT_CLUSTER_ID);
       onResponse.accept(lineage.signResponse(request, version, rejection));

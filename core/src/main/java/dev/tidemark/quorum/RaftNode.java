@@ -517,6 +517,19 @@ final class RaftNode {
             .map(node -> new QuorumAddress(node.host(), node.port()));
   }
 
+  void reportAddressWhileMoved() {
+    channel
+        .locator()
+        .reportAddressWhile(
+            () -> storedAddress().filter(at -> !at.equals(config.address())).isPresent());
+  }
+
+  ApiMessage respondWithStatus(ApiMessage request, Lineage lineage) {
+    ApiMessage response = status(lineage).toResponse();
+    channel.locator().onStatusRequest(request, response);
+    return response;
+  }
+
   RaftRequestChecks requestChecks() {
     return new RaftRequestChecks(
         config.nodeId(),

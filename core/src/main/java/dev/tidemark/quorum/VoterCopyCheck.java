@@ -36,7 +36,7 @@ final class VoterCopyCheck {
   }
 
   /** Makes one call. If nothing responds, the voter has moved. */
-  void start(QuorumAddress stored, Dialer dialer, Runnable whenCopy) {
+  void start(QuorumAddress stored, Dialer dialer, Runnable whenCopy, Runnable otherwise) {
     var request = new FetchRequestData().setClusterId(config.clusterId());
     PrivateField.CONTROLLER_STATUS.putLong(request, token);
     PeerConnection connection =
@@ -57,12 +57,15 @@ final class VoterCopyCheck {
                 && status.nodeId() == config.nodeId()
                 && status.directoryId().equals(config.directoryId())) {
               whenCopy.run();
+            } else {
+              otherwise.run();
             }
           }
 
           @Override
           public void onFailed(PeerConnection.Failure failure) {
             connection.close();
+            otherwise.run();
           }
         });
   }

@@ -4,9 +4,14 @@ import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Shard;
 import dev.tidemark.protocol.PeerConnection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.slf4j.Logger;
@@ -19,6 +24,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>This class asks the listed controllers who they are. One with a voter's id and directory id
  * gets the requests for that voter's stored address, until Raft has stored the new one.
+ *
+ * <p>A voter that no list names is stored under its machine's name, which a container does not
+ * keep. So a voter that has moved also reports its new address in those requests. The listed
+ * controllers pass it on, and one of them is enough for all voters to find each other.
  */
 final class VoterLocator {
   private static final Logger LOG = LoggerFactory.getLogger(VoterLocator.class);
@@ -31,6 +40,8 @@ final class VoterLocator {
   private final Shard shard;
   private final Map<QuorumAddress, Candidate> candidates = new LinkedHashMap<>();
   private final Map<QuorumAddress, Candidate> foundByStored = new LinkedHashMap<>();
+  private final ReportedAddresses reported;
+  private BooleanSupplier hasMoved = () -> false;
   private Function<ControllerStatus, Optional<QuorumAddress>> storedAddress =
       status -> Optional.empty();
 
@@ -38,6 +49,7 @@ final class VoterLocator {
     this.config = config;
     this.dialer = dialer;
     this.shard = shard;
+    this.reported = new ReportedAddresses(shard.clock());
   }
 
   /** Sets the lookup of a controller's stored address, which is empty unless it is a voter. */
@@ -54,12 +66,47 @@ final class VoterLocator {
     return found != null && (nodeId < 0 || nodeId == found.nodeId) ? found.address : stored;
   }
 
-  /** Looks for the voter with this address, unless the configs have that address too. */
+  /** Makes this node report its address while the condition holds. */
+  void reportAddressWhile(BooleanSupplier condition) {
+    hasMoved = condition;
+  }
+
+  /**
+   * Takes the address that a request for this node's status reports, and passes on all recent ones.
+   */
+  void onStatusRequest(ApiMessage request, ApiMessage response) {
+    ReportedAddresses.in(request).forEach(reported::add);
+    ReportedAddresses.put(response, reported.recent());
+  }
+
+  /**
+   * Looks for the voter with this address, unless the configs have that address too. If this node
+   * has moved, it asks in any case, since the others cannot find it otherwise.
+   */
   void search(QuorumAddress stored) {
-    if (!config.listed().contains(stored)) {
-      config.listed().candidates(stored.port()).stream()
-          .filter(address -> !address.equals(config.address()))
-          .forEach(address -> candidates.computeIfAbsent(address, Candidate::new).ask());
+    boolean reports = hasMoved.getAsBoolean();
+    if (config.listed().contains(stored) && !reports) {
+      return;
+    }
+    Set<QuorumAddress> places = new LinkedHashSet<>(config.listed().candidates(stored.port()));
+    if (reports) {
+      places.add(stored);
+    }
+    places.addAll(reported.recent());
+    candidates.values().forEach(candidate -> places.addAll(candidate.referrals));
+    foundByStored.values().forEach(found -> places.add(found.address));
+    places.remove(config.address());
+    places.forEach(address -> candidates.computeIfAbsent(address, Candidate::new).ask(reports));
+    closeUnused();
+  }
+
+  private void closeUnused() {
+    long nowMs = shard.clock().monotonicMs();
+    for (Candidate candidate : List.copyOf(candidates.values())) {
+      if (nowMs - candidate.lastWantedMs > ReportedAddresses.EXPIRY_MS) {
+        candidate.connection.close();
+        candidates.remove(candidate.address);
+      }
     }
   }
 
@@ -72,6 +119,8 @@ final class VoterLocator {
     private final QuorumAddress address;
     private final PeerConnection connection;
     private int nodeId;
+    private List<QuorumAddress> referrals = List.of();
+    private long lastWantedMs;
     private long nextRequestMs = Long.MIN_VALUE;
 
     Candidate(QuorumAddress address) {
@@ -81,14 +130,19 @@ final class VoterLocator {
               dialer, shard.timers(), "raft-" + config.nodeId(), address.host(), address.port());
     }
 
-    void ask() {
+    void ask(boolean reports) {
       long nowMs = shard.clock().monotonicMs();
+      lastWantedMs = nowMs;
       if (connection.inFlight() == 0 && nowMs >= nextRequestMs) {
         nextRequestMs = nowMs + INTERVAL_MS;
+        ApiMessage request = ControllerStatus.request(config.clusterId());
+        if (reports) {
+          ReportedAddresses.put(request, Stream.ofNullable(config.address()).toList());
+        }
         connection.send(
             ApiKeys.FETCH,
             ControllerStatus.VERSION,
-            ControllerStatus.request(config.clusterId()),
+            request,
             config.timeouts().requestTimeoutMs(),
             this);
       }
@@ -96,10 +150,11 @@ final class VoterLocator {
 
     @Override
     public void onResponse(ApiMessage response) {
-      var reported = Optional.ofNullable(ControllerStatus.of(response));
-      reported.ifPresent(status -> nodeId = status.nodeId());
+      referrals = ReportedAddresses.in(response);
+      var responder = Optional.ofNullable(ControllerStatus.of(response));
+      responder.ifPresent(status -> nodeId = status.nodeId());
       QuorumAddress stored =
-          reported
+          responder
               .filter(status -> status.nodeId() != config.nodeId())
               .flatMap(storedAddress)
               .filter(old -> !old.equals(address) && !config.listed().contains(old))
@@ -115,6 +170,7 @@ final class VoterLocator {
 
     @Override
     public void onFailed(PeerConnection.Failure failure) {
+      referrals = List.of();
       forget();
     }
 

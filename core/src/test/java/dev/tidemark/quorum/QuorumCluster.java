@@ -50,12 +50,27 @@ final class QuorumCluster {
       @Nullable Consumer<String> reader,
       QuorumTimeouts timeouts)
       throws IOException {
+    this(seed, voterCount, observerCount, snapshots, reader, timeouts, voterCount);
+  }
+
+  /** The bootstrap servers are only the first {@code listedCount} voters. */
+  QuorumCluster(
+      long seed,
+      int voterCount,
+      int observerCount,
+      SnapshotConfig snapshots,
+      @Nullable Consumer<String> reader,
+      QuorumTimeouts timeouts,
+      int listedCount)
+      throws IOException {
     scheduler = new Scheduler(new Trace(reader));
     network = new VirtualNetwork(scheduler, seed);
     List<QuorumAddress> bootstrap = new ArrayList<>();
     for (int id = 1; id <= voterCount; id++) {
       QuorumAddress address = new QuorumAddress("n" + id, QuorumMember.PORT);
-      bootstrap.add(address);
+      if (id <= listedCount) {
+        bootstrap.add(address);
+      }
       voters.add(new QuorumVoter(id, QuorumMember.directoryId(id), address));
     }
     for (int id = 1; id <= voterCount + observerCount; id++) {

@@ -6,6 +6,7 @@ import dev.tidemark.testing.Await;
 import dev.tidemark.testing.Ran;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -189,6 +190,32 @@ class DeploymentsIT {
     assertRecordSurvivesRecreation("broker");
 
     Await.until("the listed names", () -> storedVoters("broker").containsAll(voters));
+  }
+
+  /** The one listed name may stand for any node, so all three advertise their containers' names. */
+  @Test
+  void votersThatNoConfigNamesReturnUnderNewNames() throws Exception {
+    String shared =
+        """
+        KAFKA_CONTROLLER_LISTENER_NAMES=CONTROLLER
+        KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS=one:{one:9093}
+        """;
+    String controller = "KAFKA_PROCESS_ROLES=controller\nKAFKA_LISTENERS=CONTROLLER://:{:9093}\n";
+    String joins = "KAFKA_TIDEMARK_JOIN=one:{one:9093}\n";
+    containers.set("one", shared + controller + "KAFKA_NODE_ID=1");
+    containers.format("one", CLUSTER_ID, "--standalone").requireSuccess();
+    for (String voter : List.of("two", "three")) {
+      containers.set(voter, shared + controller + joins);
+    }
+    containers.set("broker", shared + BROKER + joins + "KAFKA_PROCESS_ROLES=broker");
+    containers.up();
+    List<String> guessed = storedVoters("broker");
+    assertThat(guessed).doesNotContain("one", "two", "three");
+    assertThat(containers.log("two")).contains("No config names this node");
+
+    assertRecordSurvivesRecreation("broker");
+
+    Await.until("the new names", () -> Collections.disjoint(storedVoters("broker"), guessed));
   }
 
   @Test

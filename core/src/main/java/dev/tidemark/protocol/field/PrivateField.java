@@ -241,6 +241,12 @@ public enum PrivateField {
       "FetchRequest FetchResponse",
       "request: empty, or a random int64; response: int32 node id, uuid directory id, int8 is leader, int32 last epoch, int64 end offset",
       "On the controller listener: the state of a controller's metadata log, for `quorum recover`."),
+  MOVED_VOTERS(
+      10_161,
+      Release.FIFTH,
+      "FetchRequest FetchResponse",
+      "UTF-8 lines of HOST:PORT",
+      "With `CONTROLLER_STATUS`: the new address of a sender that is not at its stored one. The response has those that the controller has recently received."),
 
   // --- transactions ---
   MARKER_BROKER_ID(
