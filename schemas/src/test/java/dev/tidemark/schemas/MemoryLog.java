@@ -20,6 +20,9 @@ public final class MemoryLog implements SchemaLog {
   private String topicId = "";
   public volatile boolean isDown;
 
+  /** Decides whether an append is refused, as while an earlier one is not committed. */
+  public volatile BooleanSupplier refusesAppend = () -> false;
+
   /** Decides whether a committed append loses its response. */
   public volatile BooleanSupplier losesResponse = () -> false;
 
@@ -60,7 +63,7 @@ public final class MemoryLog implements SchemaLog {
   @Override
   public synchronized boolean append(ReadPoint point, List<Entry> entries, Deadline deadline)
       throws IOException {
-    if (!point.equals(readPoint(deadline))) {
+    if (!point.equals(readPoint(deadline)) || refusesAppend.getAsBoolean()) {
       return false;
     }
     entries.forEach(entry -> records.put(end++, new Stored(entry, epoch)));

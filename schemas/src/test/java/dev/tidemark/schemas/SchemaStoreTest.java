@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.tidemark.schemas.store.SchemaAudit;
 import dev.tidemark.schemas.store.SchemaState;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +60,26 @@ class SchemaStoreTest {
 
     assertThat(schemasById).hasSize(60);
     assertThat(TestNode.on(log).call("GET /schemas")).hasSize(60);
+  }
+
+  @Test
+  void aRefusedAppendIsRepeatedOnlyAfterABackoffWhileTheLogStandsStill() {
+    one.register("a", schema(1));
+    List<Long> attemptsNs = new ArrayList<>();
+    log.refusesAppend =
+        () -> {
+          attemptsNs.add(System.nanoTime());
+          return attemptsNs.size() < 4;
+        };
+
+    one.register("a", schema(2));
+
+    assertThat(attemptsNs).hasSize(4);
+    for (int i = 1; i < attemptsNs.size(); i++) {
+      assertThat(Duration.ofNanos(attemptsNs.get(i) - attemptsNs.get(i - 1)))
+          .isGreaterThan(Duration.ofMillis(45));
+    }
+    assertThat(other.text("GET /subjects/a/versions")).isEqualTo("[1,2]");
   }
 
   @Test

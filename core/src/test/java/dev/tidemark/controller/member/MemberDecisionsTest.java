@@ -70,6 +70,18 @@ class MemberDecisionsTest {
   }
 
   @Test
+  void aSparesReportOfANewAddressDoesNotTurnOnGrowing() {
+    Uuid disk = new Uuid(1, 2);
+    apply(new Member(2, disk, null, new QuorumAddress("before", 9093), true).toRecord().message());
+    observers.add(replica(2, true));
+
+    assertThat(admit(2, 2, "2").error()).isEqualTo(Errors.NONE);
+
+    assertThat(Member.find(image, 2).controllerAddress().host()).isEqualTo("host2");
+    assertThat(HealingConfig.of(image, Map.of()).growsInternalTopics()).isFalse();
+  }
+
+  @Test
   void aNewNodeDoesNotInheritTheCordonOfARetiredOne() {
     configure("2", CordonedBrokers.KEY, CordonedBrokers.ALL);
     admit(2, 2, "");

@@ -30,7 +30,9 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Uuid;
@@ -182,6 +184,48 @@ class NodeJoinTest {
 
       nodes.awaitVoters(admin, 1, 2, 4);
     }
+  }
+
+  @Test
+  void aSpareHoldsBackItsNewAddressUntilTheFeatureUpgrade() throws Exception {
+    nodes.startTogether(form(3), 1, 2, 3);
+    String join = "tidemark.join=" + nodes.controller(1);
+    try (Admin admin = Admin.create(client(1))) {
+      nodes.awaitVoters(admin, 1, 2, 3);
+      nodes.start(4, join);
+      setLevel(admin, 4, FeatureUpdate.UpgradeType.SAFE_DOWNGRADE);
+      nodes.kill(4);
+      nodes.start(
+          4, join, "listeners=B://" + nodes.client(5) + ",CONTROLLER://" + nodes.controller(5));
+      Await.until("the spare's backoff", NodeJoinTest::isAReportBackingOff);
+
+      setLevel(admin, 5, FeatureUpdate.UpgradeType.UPGRADE);
+      admin
+          .removeRaftVoter(nodes.identity(3).nodeId(), nodes.identity(3).directoryId())
+          .all()
+          .get();
+
+      nodes.awaitVoters(admin, 1, 2, 4);
+    }
+  }
+
+  /** The thread ends once it has reported the address, or has found nothing to report. */
+  private static boolean isAReportBackingOff() {
+    return Thread.getAllStackTraces().entrySet().stream()
+        .filter(thread -> thread.getKey().getName().equals("spare-address"))
+        .anyMatch(
+            thread ->
+                thread.getValue().length > 0
+                    && thread.getValue()[0].getMethodName().startsWith("sleep"));
+  }
+
+  private static void setLevel(Admin admin, int level, FeatureUpdate.UpgradeType type)
+      throws Exception {
+    var update = new FeatureUpdate((short) level, type);
+    admin
+        .updateFeatures(Map.of("tidemark.version", update), new UpdateFeaturesOptions())
+        .all()
+        .get();
   }
 
   private static AlterConfigOp set(String key, String value) {
