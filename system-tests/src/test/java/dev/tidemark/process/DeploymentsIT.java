@@ -192,7 +192,10 @@ class DeploymentsIT {
     Await.until("the listed names", () -> storedVoters("broker").containsAll(voters));
   }
 
-  /** The one listed name may stand for any node, so all three advertise their containers' names. */
+  /**
+   * The one listed name may stand for any node, so all advertise their containers' names. With
+   * five, its vote and their own are no majority.
+   */
   @Test
   void votersThatNoConfigNamesReturnUnderNewNames() throws Exception {
     String shared =
@@ -204,18 +207,22 @@ class DeploymentsIT {
     String joins = "KAFKA_TIDEMARK_JOIN=one:{one:9093}\n";
     containers.set("one", shared + controller + "KAFKA_NODE_ID=1");
     containers.format("one", CLUSTER_ID, "--standalone").requireSuccess();
-    for (String voter : List.of("two", "three")) {
+    for (String voter : List.of("two", "three", "four", "five")) {
       containers.set(voter, shared + controller + joins);
     }
     containers.set("broker", shared + BROKER + joins + "KAFKA_PROCESS_ROLES=broker");
     containers.up();
-    List<String> guessed = storedVoters("broker");
-    assertThat(guessed).doesNotContain("one", "two", "three");
+    List<String> guessed = storedVoters("broker", 5);
+    assertThat(guessed).doesNotContain("one", "two", "three", "four", "five");
     assertThat(containers.log("two")).contains("No config names this node");
 
+    // The hosts of this list are tried with each voter's port, which in a shared network finds all.
+    for (String service : List.of("two", "three", "four", "five", "broker")) {
+      containers.set(service, "KAFKA_TIDEMARK_JOIN=");
+    }
     assertRecordSurvivesRecreation("broker");
 
-    Await.until("the new names", () -> Collections.disjoint(storedVoters("broker"), guessed));
+    Await.until("the new names", () -> Collections.disjoint(storedVoters("broker", 5), guessed));
   }
 
   @Test
@@ -257,12 +264,16 @@ class DeploymentsIT {
     return Map.of("bootstrap.servers", "localhost:" + containers.port(service, 9092));
   }
 
-  /** Waits until the metadata log has three voters, and returns their hosts. */
   private List<String> storedVoters(String broker) throws Exception {
+    return storedVoters(broker, 3);
+  }
+
+  /** Waits until the metadata log has this many voters, and returns their hosts. */
+  private List<String> storedVoters(String broker, int count) throws Exception {
     List<String> hosts = new ArrayList<>();
     try (Admin admin = Admin.create(client(broker))) {
       Await.until(
-          "three stored voters",
+          count + " stored voters",
           () -> {
             QuorumInfo quorum = admin.describeMetadataQuorum().quorumInfo().get();
             hosts.clear();
@@ -270,7 +281,7 @@ class DeploymentsIT {
                 .filter(voter -> !voter.replicaDirectoryId().equals(Uuid.ZERO_UUID))
                 .map(voter -> quorum.nodes().get(voter.replicaId()).endpoints().get(0).host())
                 .forEach(hosts::add);
-            return hosts.size() == 3;
+            return hosts.size() == count;
           });
     }
     return hosts;
