@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.tidemark.freshness.Position;
 import dev.tidemark.freshness.Positions;
 import dev.tidemark.metadata.LinkConfig;
+import dev.tidemark.tier.ClientLog;
 import java.io.IOException;
 import java.util.List;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
