@@ -6,16 +6,18 @@ import dev.tidemark.log.cleaner.CleanerBounds;
  * The configs of the log cleaner.
  *
  * @param enabled log.cleaner.enable
+ * @param threads log.cleaner.threads, the most logs that are compacted at a time; at least 1
  * @param backoffMs log.cleaner.backoff.ms, the wait when no log needs cleaning
  * @param maxBytesPerSecond log.cleaner.io.max.bytes.per.second, for reads and writes together
- * @param bounds the buffer limits for cleaning one log
+ * @param bounds the buffer limits of all passes together
  */
 public record LogCleanerConfig(
-    boolean enabled, long backoffMs, double maxBytesPerSecond, CleanerBounds bounds) {
+    boolean enabled, int threads, long backoffMs, double maxBytesPerSecond, CleanerBounds bounds) {
 
   public static LogCleanerConfig of(ConfigValues values) {
     return new LogCleanerConfig(
         values.get(SupportedConfigs.LOG_CLEANER_ENABLE),
+        Math.max(1, values.get(SupportedConfigs.LOG_CLEANER_THREADS)),
         values.get(SupportedConfigs.LOG_CLEANER_BACKOFF_MS),
         values.get(SupportedConfigs.LOG_CLEANER_IO_MAX_BYTES_PER_SECOND),
         new CleanerBounds(
@@ -38,6 +40,7 @@ public record LogCleanerConfig(
             heap.cleanerIoBufferBytes());
     return new LogCleanerConfig(
         enabled,
+        threads,
         backoffMs,
         maxBytesPerSecond,
         new CleanerBounds(dedupeBytes, bounds.loadFactor(), (int) ioBytes));

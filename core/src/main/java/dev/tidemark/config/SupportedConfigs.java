@@ -271,6 +271,8 @@ public final class SupportedConfigs {
       add(ConfigDefinition.ofList("log.cleanup.policy", List.of("delete"), "compact", "delete"));
   public static final ConfigDefinition<Boolean> LOG_CLEANER_ENABLE =
       add(ConfigDefinition.ofBoolean("log.cleaner.enable", true));
+  public static final ConfigDefinition<Integer> LOG_CLEANER_THREADS =
+      add(ConfigDefinition.ofInt("log.cleaner.threads", 1, 0));
   public static final ConfigDefinition<Long> LOG_CLEANER_DEDUPE_BUFFER_SIZE =
       add(ConfigDefinition.ofLong("log.cleaner.dedupe.buffer.size", 134_217_728L, Long.MIN_VALUE));
   public static final ConfigDefinition<Double> LOG_CLEANER_IO_BUFFER_LOAD_FACTOR =

@@ -317,7 +317,7 @@ final class ShardEvents implements CoordinatorEventProcessor {
     shard
         .background()
         .run(
-            Background.GROUP_EVENTS,
+            Background.GROUP_EVENTS + " of " + partition,
             () -> Detour.record(() -> batch.forEach(ShardEvents::run)),
             Reply.of(
                 effects -> apply(partition, new ArrayDeque<>(effects)),

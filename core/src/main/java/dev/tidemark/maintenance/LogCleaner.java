@@ -211,7 +211,9 @@ public final class LogCleaner {
           timer = shard.timers().schedule(SYNC_POLL_MS, () -> startWhenSynced(replica, polls + 1));
         }
         case PASS -> {
-          running = passes.start(config.bounds(), logs.roles().isReplicated(id));
+          running =
+              passes.start(
+                  config.bounds().dividedAmong(permit.maxHolders()), logs.roles().isReplicated(id));
           step(replica, running);
         }
       }
@@ -327,9 +329,9 @@ public final class LogCleaner {
     }
   }
 
-  /** Both reads and writes count toward the rate limit, hence the factor 2. */
+  /** The running passes share the rate limit. Both reads and writes count, hence the factor 2. */
   private void throttle(long startMs, Runnable next) {
-    double dueMs = 2.0 * STEP_BYTES * 1000 / config.maxBytesPerSecond();
+    double dueMs = 2.0 * STEP_BYTES * permit.holders() * 1000 / config.maxBytesPerSecond();
     long tookMs = shard.clock().monotonicMs() - startMs;
     if (dueMs <= tookMs) {
       next.run();

@@ -6,8 +6,9 @@ import java.util.List;
 /** Tracks the active controller. Owned by the data shard, and updated from the control shard. */
 public final class KnownController {
   private final List<Runnable> listeners = new ArrayList<>();
-  private ActiveController current = ActiveController.NONE;
+  private volatile ActiveController current = ActiveController.NONE;
 
+  /** Callable on any shard. */
   public ActiveController current() {
     return current;
   }

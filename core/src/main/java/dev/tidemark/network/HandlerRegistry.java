@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.AuthorizerNotReadyException;
@@ -76,11 +77,17 @@ public final class HandlerRegistry {
    * @param target the shard of {@code primary}
    */
   public void handOffOthers(HandlerRegistry primary, Shard origin, Shard target) {
-    primary.handlers.forEach(
-        (api, handler) ->
-            handlers.putIfAbsent(
-                api, request -> ShardHandoff.start(request, origin, target, handler)));
+    primary
+        .handlers
+        .keySet()
+        .forEach(api -> handlers.putIfAbsent(api, primary.handoff(api, origin, target)));
     primary.maxVersions.forEach(maxVersions::putIfAbsent);
+  }
+
+  /** Returns a handler for {@code origin} that hands off to this registry on {@code target}. */
+  public RequestHandler handoff(ApiKeys api, Shard origin, Shard target) {
+    RequestHandler handler = Objects.requireNonNull(handlers.get(api), api.name);
+    return request -> ShardHandoff.start(request, origin, target, handler);
   }
 
   /** Returns a handler that passes on the requests that {@code rule} admits. */

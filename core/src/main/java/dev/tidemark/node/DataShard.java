@@ -5,6 +5,9 @@ import static java.util.Objects.requireNonNull;
 import dev.tidemark.acl.Authorization;
 import dev.tidemark.api.CoordinatorProofs;
 import dev.tidemark.api.ServingLease;
+import dev.tidemark.api.access.ApiRule;
+import dev.tidemark.api.cluster.MetadataHandler;
+import dev.tidemark.api.cluster.ShardMetadataHandler;
 import dev.tidemark.config.AuthorizerConfigs;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.RemoteConfigs;
@@ -92,7 +95,7 @@ final class DataShard {
   /**
    * The state that all shards of a node share.
    *
-   * @param services use on shard 0 only
+   * @param services use on shard 0 only, unless a method says otherwise
    * @param fatalErrorHandler use on shard 0 only
    */
   record Shared(
@@ -333,6 +336,14 @@ final class DataShard {
    */
   void registerWithHandoff(HandlerRegistry first) {
     register();
+    MetadataHandler metadata = node.services.get().metadataHandlerFor(this, node.membership);
+    registry.addWaiting(
+        ApiKeys.METADATA,
+        new ShardMetadataHandler(
+            shard,
+            view,
+            registry.guarded(ApiRule.METADATA, metadata),
+            first.handoff(ApiKeys.METADATA, shard, shards.shard(0))));
     registry.handOffOthers(first, shard, shards.shard(0));
   }
 

@@ -193,6 +193,8 @@ final class DataShards {
     DynamicBrokerConfig dynamic = new DynamicBrokerConfig(config, controls.connectionBounds());
     dynamic.onCleanerConfig(
         cleaner -> {
+          // A shard compacts one log at a time, so further permits would only shrink the buffers.
+          node.storage.cleanerPermit().setMaxHolders(Math.min(cleaner.threads(), count));
           for (int i = 0; i < count; i++) {
             node.shards.run(i, shard -> shard.storage().onCleanerConfig(cleaner));
           }

@@ -101,6 +101,7 @@ final class Handlers {
   private final LoggerConfigs loggers;
   private final OfflinePartitions offline;
   private @Nullable AutoTopicCreation creation;
+  private @Nullable LeaderRouting routing;
   private @Nullable Transactions transactions;
   private @Nullable InterBroker peers;
   private @Nullable Healer healer;
@@ -255,10 +256,8 @@ final class Handlers {
   private void registerMetadata(
       HandlerRegistry registry, Membership membership, SpaceForPartitions freeSpace) {
     ControllerAccess controller = membership.controller();
-    LeaderRouting routing = new LeaderRouting(config.nodeId(), membership.lease().refusals());
-    ClusterNodes nodes =
-        new ClusterNodes(
-            view, membership.clusterId(), config.nodeId(), offline, controller::activeController);
+    routing = new LeaderRouting(config.nodeId(), membership.lease().refusals());
+    ClusterNodes nodes = nodes(view, membership);
     creation =
         new AutoTopicCreation(
             controller.topicCreator(),
@@ -271,7 +270,10 @@ final class Handlers {
             ApiKeys.METADATA,
             ApiRule.METADATA,
             new MetadataHandler(
-                nodes, routing, creation, config.autoCreateTopicsEnable(), registry::permissionsOf))
+                nodes,
+                routing,
+                config.autoCreateTopicsEnable() ? creation : null,
+                registry::permissionsOf))
         .add(ApiKeys.DESCRIBE_CLUSTER, ApiRule.DESCRIBE_BROKERS, new DescribeClusterHandler(nodes))
         .add(
             ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
@@ -295,6 +297,24 @@ final class Handlers {
             ApiRule.FIND_COORDINATOR,
             new FindCoordinatorHandler(
                 nodes, routing, shards.local().lease().coordinators(), creation, groups));
+  }
+
+  private ClusterNodes nodes(MetadataView seen, Membership membership) {
+    return new ClusterNodes(
+        seen,
+        membership.clusterId(),
+        config.nodeId(),
+        offline,
+        membership.controller()::activeController);
+  }
+
+  /** A Metadata handler for another shard, which creates no topics. Call on that shard. */
+  MetadataHandler metadataHandlerFor(DataShard other, Membership membership) {
+    return new MetadataHandler(
+        nodes(other.view(), membership),
+        Objects.requireNonNull(routing, "the broker has not started"),
+        null,
+        other.registry()::permissionsOf);
   }
 
   private void registerTopics(

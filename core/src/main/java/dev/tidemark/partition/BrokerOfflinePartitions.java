@@ -4,7 +4,7 @@ import dev.tidemark.shard.ShardCalls;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The offline partitions of all data shards. Owned by shard 0. */
+/** The offline partitions of all data shards. Only {@link #offlineReason} may leave shard 0. */
 public final class BrokerOfflinePartitions implements OfflinePartitions {
   private final List<Partitions> byShard;
   private final ShardCalls<Partitions> shards;

@@ -12,6 +12,9 @@ public record ShardPlacement(int count) {
   public static final int MAX_SHARDS = 64;
   public static final ShardPlacement SINGLE = new ShardPlacement(1);
 
+  /** With fewer, each other shard would get at least half as many connections again. */
+  private static final int MIN_SHARDS_TO_SPARE_FIRST = 4;
+
   public ShardPlacement {
     if (count < 1 || count > MAX_SHARDS) {
       throw new IllegalArgumentException(count + " data shards; expected 1 to " + MAX_SHARDS);
@@ -27,6 +30,19 @@ public record ShardPlacement(int count) {
     return count == 1 || Topic.isInternal(topic)
         ? 0
         : Math.floorMod((long) topic.hashCode() + partition, count);
+  }
+
+  /**
+   * The first of the shards that take connections. With enough shards, shard 0 takes none, since it
+   * also runs the coordinators and the admin handlers. Other brokers do not depend on this.
+   */
+  public int firstWithConnections() {
+    return count >= MIN_SHARDS_TO_SPARE_FIRST ? 1 : 0;
+  }
+
+  /** The number of shards that take connections, and share the limits on them. */
+  public int countWithConnections() {
+    return count - firstWithConnections();
   }
 
   /** The partitions of one shard. */

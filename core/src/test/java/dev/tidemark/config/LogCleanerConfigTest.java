@@ -22,4 +22,17 @@ class LogCleanerConfigTest {
         .isEqualTo(new CleanerBounds(128 << 20, 0.9, 8 << 20));
     assertThat(configured.cappedBy(HeapBudget.UNLIMITED)).isEqualTo(configured);
   }
+
+  @Test
+  void concurrentPassesDivideTheBuffersThatAreLarge() {
+    assertThat(new CleanerBounds(128 << 20, 0.9, 1 << 19).dividedAmong(4))
+        .isEqualTo(new CleanerBounds(32 << 20, 0.9, 1 << 19));
+  }
+
+  @Test
+  void zeroThreadsDoNotStopCompaction() {
+    var values = BrokerConfig.parse(Map.of("log.cleaner.threads", "0"));
+
+    assertThat(LogCleanerConfig.of(values).threads()).isEqualTo(1);
+  }
 }

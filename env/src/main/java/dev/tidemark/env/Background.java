@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public interface Background {
   /**
-   * The queue of the group coordinator's events. It has a thread of its own, so that heartbeats and
-   * commits do not wait for a slow disk. Its tasks must not block.
+   * The prefix of the queues of the coordinators' events. They have threads of their own, so that
+   * heartbeats and commits do not wait for a slow disk. Their tasks must not block.
    */
   String GROUP_EVENTS = "group events";
 

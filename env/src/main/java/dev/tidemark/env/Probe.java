@@ -13,6 +13,10 @@ public enum Probe {
    * them.
    */
   RECOVERY_REBUILDS_EPOCHS,
+  /** A shard gets the cleaner's permit while another shard has it too. */
+  CLEANERS_OVERLAP,
+  /** A shard other than shard 0 responds to a Metadata request. */
+  METADATA_SERVED_ON_OWN_SHARD,
   /** Healing starts a reassignment. */
   HEALING_MOVES_REPLICAS,
   /** A journal entry is written into its segment again. */

@@ -36,6 +36,7 @@ public final class BackgroundPool {
   private final Map<Thread, Object> runningQueues = new HashMap<>();
   private final List<BackgroundPool> detached = new ArrayList<>();
   private @Nullable BackgroundPool reserved;
+  private int reservedThreads = 1;
   private long tasksDone;
   private int idleThreads;
   private int threadCounter;
@@ -66,10 +67,15 @@ public final class BackgroundPool {
     return pool;
   }
 
-  /** A pool of one further thread, which this one's tasks cannot occupy. It ends with this one. */
+  /** Sets the size of the {@link #reserved} pool, which is 1 by default. Call before any task. */
+  public synchronized void reserve(int threadLimit) {
+    reservedThreads = threadLimit;
+  }
+
+  /** A pool of further threads, which this one's tasks cannot occupy. It ends with this one. */
   synchronized BackgroundPool reserved() {
     if (reserved == null && !closed) {
-      reserved = new BackgroundPool(1, maxStopMs);
+      reserved = new BackgroundPool("group-events", false, reservedThreads, maxStopMs);
     }
     return reserved == null ? this : reserved;
   }

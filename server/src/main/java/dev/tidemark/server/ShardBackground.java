@@ -30,7 +30,7 @@ public final class ShardBackground implements Background {
   @Override
   public <T> void run(String queue, Work<T> work, Reply<T> reply) {
     BackgroundPool threads =
-        queue.startsWith(REMOTE) ? remote : queue.equals(GROUP_EVENTS) ? pool.reserved() : pool;
+        queue.startsWith(REMOTE) ? remote : queue.startsWith(GROUP_EVENTS) ? pool.reserved() : pool;
     threads.submit(new QueueName(shard.name(), queue), () -> runOne(work, reply));
   }
 

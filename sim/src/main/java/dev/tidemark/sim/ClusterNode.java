@@ -19,6 +19,7 @@ import dev.tidemark.node.NodeControls;
 import dev.tidemark.node.NodeDialers;
 import dev.tidemark.node.NodeInsight;
 import dev.tidemark.records.RecordAccess;
+import dev.tidemark.shard.ShardPlacement;
 import dev.tidemark.virtual.SeededRandomness;
 import dev.tidemark.virtual.SimNode;
 import dev.tidemark.virtual.SimShard;
@@ -331,8 +332,12 @@ public final class ClusterNode {
         hasControllerListener ? List.of(address("CONTROLLER", CONTROLLER_PORT)) : List.of(),
         Reply.of(
             node -> {
+              int first = new ShardPlacement(started.shardCount()).firstWithConnections();
               network.listen(
-                  data.subList(0, started.shardCount()), PORT, "PLAINTEXT", started::acceptor);
+                  data.subList(first, started.shardCount()),
+                  PORT,
+                  "PLAINTEXT",
+                  i -> started.acceptor(first + i));
               ready = true;
             },
             cause -> onFatalError(String.valueOf(cause))));

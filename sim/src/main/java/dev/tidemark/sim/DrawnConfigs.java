@@ -15,6 +15,7 @@ final class DrawnConfigs {
           "leader.imbalance.check.interval.seconds 2 10",
           "log.cleaner.dedupe.buffer.size 2000",
           "log.cleaner.io.buffer.size 512",
+          "log.cleaner.threads 2 4",
           "log.segment.delete.delay.ms 0 500",
           "max.incremental.fetch.session.cache.slots 0 1",
           "metadata.log.max.record.bytes.between.snapshots 500 5000",

@@ -2,14 +2,24 @@ package dev.tidemark.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.env.Probe;
 import dev.tidemark.metadata.RegisteredShards;
 import dev.tidemark.shard.ShardPlacement;
 import dev.tidemark.virtual.SimShard;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.requests.MetadataRequest;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DataShardsTest {
   /** On a broker with two or more shards, these topics' partitions are on different shards. */
@@ -103,6 +113,56 @@ class DataShardsTest {
     restart(1, 4);
     assertThat(registeredShards(1)).isEqualTo(4);
     assertThat(cluster.setFeature("tidemark.version", 1)).isNotEqualTo(Errors.NONE);
+  }
+
+  @Test
+  void metadataNeedsShardZeroOnlyForAnUnknownTopic() {
+    restart(1, 4);
+    cluster.create("a", List.of(1, 2));
+    cluster.awaitMetadata(1);
+    SimShard first = cluster.broker(1).dataShards().get(0);
+    first.stall(true);
+
+    assertThat(cluster.awaitResult(metadata("a"))).isEqualTo(Errors.NONE);
+    ClusterDriver.Exchange unknown = metadata("new");
+    cluster.runForMs(100);
+    assertThat(unknown.isDone()).isFalse();
+    first.stall(false);
+    cluster.await(unknown::isDone);
+    cluster.await(() -> cluster.broker(1).insight().applied().topics().getTopic("new") != null);
+  }
+
+  private ClusterDriver.Exchange metadata(String topic) {
+    return cluster.send(
+        1,
+        ApiKeys.METADATA,
+        (short) 12,
+        new MetadataRequest.Builder(List.of(topic), true).build().data(),
+        response ->
+            Errors.forCode(((MetadataResponseData) response).topics().find(topic).errorCode()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1,false", "4,true"})
+  void shardsCompactAtTheSameTimeOnlyWithSeveralCleanerThreads(String threads, boolean overlap) {
+    restart(1, 4);
+    assertThat(cluster.configure(ConfigResource.Type.BROKER, "1", "log.cleaner.threads", threads))
+        .isEqualTo(Errors.NONE);
+    SimpleRecord record = new SimpleRecord(1, new byte[1], new byte[600]);
+    for (String topic : TOPICS) {
+      cluster.create(
+          topic, List.of(1), "cleanup.policy", "compact", "internal.segment.bytes", "1024");
+      for (int i = 0; i < 3; i++) {
+        cluster.produceAll(1, topic, MemoryRecords.withRecords(Compression.NONE, record));
+      }
+    }
+    long before = Probe.CLEANERS_OVERLAP.count();
+
+    cluster.runForMs(30_000);
+
+    assertThat(TOPICS)
+        .allMatch(topic -> cluster.leader(1, topic).log().compaction().cleanEndOffset() > 0);
+    assertThat(Probe.CLEANERS_OVERLAP.count() > before).isEqualTo(overlap);
   }
 
   private void restart(int id, int shards) {

@@ -38,22 +38,22 @@ public final class MetadataHandler implements RequestHandler {
 
   private final ClusterNodes nodes;
   private final LeaderRouting routing;
-  private final AutoTopicCreation creation;
-  private final boolean autoCreateEnabled;
+  private final @Nullable AutoTopicCreation creation;
   private final Function<Request, @Nullable Permissions> permissions;
 
-  /** {@code permissions} returns null without an authorizer. */
+  /**
+   * {@code creation} is null if no topic may be created; {@code permissions} returns null without
+   * an authorizer.
+   */
   public MetadataHandler(
       ClusterNodes nodes,
       LeaderRouting routing,
-      AutoTopicCreation creation,
-      boolean autoCreateEnabled,
+      @Nullable AutoTopicCreation creation,
       Function<Request, @Nullable Permissions> permissions) {
     this.permissions = permissions;
     this.nodes = nodes;
     this.routing = routing;
     this.creation = creation;
-    this.autoCreateEnabled = autoCreateEnabled;
   }
 
   @Override
@@ -67,7 +67,7 @@ public final class MetadataHandler implements RequestHandler {
     }
     checkNames(request.version(), data);
     RequestedKeys.checkUnnamed(data.topics().stream().filter(this::isUnknownId).count());
-    if (autoCreateEnabled && mayCreate(request.version(), data)) {
+    if (creation != null && mayCreate(request.version(), data)) {
       List<String> missing = missing(data);
       Set<String> denied = deniedCreations(request, missing);
       missing.removeIf(denied::contains);

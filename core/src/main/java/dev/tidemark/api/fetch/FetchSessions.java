@@ -45,8 +45,9 @@ public final class FetchSessions {
    * shards.
    */
   public FetchSessions(int slots, Share share, Clock clock, Randomness randomness) {
-    int shards = share.placement().count();
-    this.maxSessions = slots / shards + (share.index() < slots % shards ? 1 : 0);
+    int shards = share.placement().countWithConnections();
+    int rank = share.index() - share.placement().firstWithConnections();
+    this.maxSessions = rank < 0 ? 0 : slots / shards + (rank < slots % shards ? 1 : 0);
     this.maxPartitions = MAX_PARTITIONS / shards;
     this.share = share;
     this.clock = clock;

@@ -84,7 +84,7 @@ final class KeyScan {
       if (isCommittedData && !addKeys(batches, at)) {
         if (endOffset == plan.firstDirtyOffset()) {
           throw new IOException(
-              "%s: the keys of one batch do not fit into log.cleaner.dedupe.buffer.size; increase it"
+              "%s: the keys of one batch do not fit into log.cleaner.dedupe.buffer.size; increase it, or lower log.cleaner.threads"
                   .formatted(plan.id()));
         }
         return false;

@@ -96,4 +96,13 @@ class BackgroundEventsTest {
     assertError(first, Errors.COORDINATOR_LOAD_IN_PROGRESS);
     assertError(commit("g"), Errors.NONE);
   }
+
+  @Test
+  void aJoinDoesNotWaitForAJoinInAnotherPartition() {
+    groups.node().hold(QUEUE + " of __consumer_offsets-" + "a".hashCode() % 4);
+    SimExchange held = join("a");
+
+    assertError(join("b"), Errors.NONE);
+    assertThat(held.hasResponse()).isFalse();
+  }
 }

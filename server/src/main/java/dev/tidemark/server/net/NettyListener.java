@@ -4,6 +4,7 @@ import dev.tidemark.config.ListenerProtocols;
 import dev.tidemark.env.Connection;
 import dev.tidemark.metrics.MetricVisitor;
 import dev.tidemark.server.tls.ListenerTls;
+import dev.tidemark.shard.ShardPlacement;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -31,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A listening socket. The first shard accepts connections, and assigns each one permanently to the
- * shard with the fewest connections.
+ * shard with the fewest connections, among those that {@linkplain
+ * ShardPlacement#firstWithConnections take any}.
  */
 public final class NettyListener {
   private final ShardNetwork network;
@@ -41,7 +43,7 @@ public final class NettyListener {
   private final List<ShardConnections> shards = new ArrayList<>();
   private final AtomicLong connectionCounter = new AtomicLong();
   private final List<ConnectionRate> rates = new ArrayList<>();
-  private volatile int shardsInUse;
+  private volatile List<ShardConnections> shardsInUse = List.of();
   private @Nullable ServerChannel server;
   private @Nullable Future<?> resumption;
 
@@ -131,9 +133,9 @@ public final class NettyListener {
     accept(shards.size());
   }
 
-  /** Starts accepting connections, and assigns them only to the first {@code count} shards. */
+  /** Starts accepting connections for a broker that uses only the first {@code count} shards. */
   public void accept(int count) {
-    shardsInUse = count;
+    shardsInUse = shards.subList(new ShardPlacement(count).firstWithConnections(), count);
     ServerChannel open = server;
     if (open == null) {
       throw new IllegalStateException("listener " + name + " is not bound yet");
@@ -146,11 +148,12 @@ public final class NettyListener {
    * that open connections in pairs could put all their busy ones on the same shard.
    */
   private ShardConnections leastBusy() {
-    int count = shardsInUse;
+    List<ShardConnections> candidates = shardsInUse;
+    int count = candidates.size();
     int first = count == 1 ? 0 : ThreadLocalRandom.current().nextInt(count);
-    ShardConnections least = shards.get(first);
+    ShardConnections least = candidates.get(first);
     for (int i = 1; i < count; i++) {
-      ShardConnections other = shards.get((first + i) % count);
+      ShardConnections other = candidates.get((first + i) % count);
       if (other.sockets.get() < least.sockets.get()) {
         least = other;
       }

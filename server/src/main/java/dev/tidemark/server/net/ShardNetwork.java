@@ -2,6 +2,7 @@ package dev.tidemark.server.net;
 
 import dev.tidemark.metrics.MetricVisitor;
 import dev.tidemark.network.ClientErrorLogLimiter;
+import dev.tidemark.shard.ShardPlacement;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,10 +55,20 @@ public final class ShardNetwork {
    * connection limits.
    */
   public static List<ShardNetwork> across(List<NettyShard> shards, NetworkConfig config) {
+    return across(shards, config, shards.size());
+  }
+
+  /** Like {@link #across}, but splits the memory only among the shards that take connections. */
+  public static List<ShardNetwork> forListeners(List<NettyShard> shards, NetworkConfig config) {
+    return across(shards, config, new ShardPlacement(shards.size()).countWithConnections());
+  }
+
+  private static List<ShardNetwork> across(
+      List<NettyShard> shards, NetworkConfig config, int shares) {
     ConnectionLimits connections = connectionLimits(config);
     OversizePermit permit = new OversizePermit();
-    long queuedBytes = Math.max(1, config.maxQueuedBytes() / shards.size());
-    long unsentBytes = DirectMemory.ofProcess().unsentBytes(shards.size());
+    long queuedBytes = Math.max(1, config.maxQueuedBytes() / shares);
+    long unsentBytes = DirectMemory.ofProcess().unsentBytes(shares);
     List<ShardNetwork> networks = new ArrayList<>();
     for (NettyShard shard : shards) {
       HeldFrames held = new HeldFrames(shard.clock(), shard.timers());

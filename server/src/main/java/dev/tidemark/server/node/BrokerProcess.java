@@ -77,6 +77,9 @@ public final class BrokerProcess {
    */
   private static final int THREADS_PER_EXTRA_LOG_DIR = 10;
 
+  /** Each thread may hold a large group's assignment on the heap while it computes it. */
+  private static final int MAX_GROUP_EVENT_THREADS = 4;
+
   /** Recovery after an unclean shutdown may have to read a lot. */
   private static final long START_TIMEOUT_MS = 3_600_000;
 
@@ -131,6 +134,7 @@ public final class BrokerProcess {
         new BackgroundPool(
             BACKGROUND_THREADS
                 + shards * (THREADS_PER_SHARD + extraLogDirs * THREADS_PER_EXTRA_LOG_DIR));
+    pool.reserve(Math.min(shards, MAX_GROUP_EVENT_THREADS));
     NettyIo io = NettyIo.choose();
     for (int i = 0; i < shards; i++) {
       data.add(newShard("shard-" + i, io));

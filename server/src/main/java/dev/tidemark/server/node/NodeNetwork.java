@@ -76,7 +76,7 @@ final class NodeNetwork {
     this.limits = NetworkConfig.of(config);
     this.own = new NodeAddresses(config);
     own.warn();
-    this.clients = ShardNetwork.across(data, limits);
+    this.clients = ShardNetwork.forListeners(data, limits);
     bounds().maxConnectionCreationRate(config.get(SupportedConfigs.MAX_CONNECTION_CREATION_RATE));
     DirectMemory.ofProcess().warnings(config).forEach(LOG::warn);
   }
@@ -176,7 +176,9 @@ final class NodeNetwork {
 
   private List<OnShard> onDataShards(ListenerAddress address, List<Connection.Acceptor> acceptors) {
     boolean hasNodes = hasNodes(address);
-    List<ShardNetwork> nodes = hasNodes ? networks(data, limits.forNodeRequests()) : List.of();
+    List<ShardNetwork> nodes =
+        hasNodes ? ShardNetwork.forListeners(data, limits.forNodeRequests()) : List.of();
+    others.addAll(nodes);
     boolean exempt = isExempt(address);
     ListenerLimit listenerLimit = ListenerLimit.of(config, address.name());
     return IntStream.range(0, data.size())

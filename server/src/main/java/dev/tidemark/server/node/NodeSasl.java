@@ -19,6 +19,7 @@ import dev.tidemark.server.sasl.HttpAuthenticator;
 import dev.tidemark.server.sasl.ListenerMechanisms;
 import dev.tidemark.server.sasl.ListenerSaslConfig;
 import dev.tidemark.server.sasl.SaslLogins;
+import dev.tidemark.shard.ShardPlacement;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -143,7 +144,10 @@ final class NodeSasl {
         new SaslListener.Limits(
             config(listener).maxFrameBytes(),
             brokerConfig.get(SaslConfigs.HANDSHAKE_TIMEOUT_MS),
-            Math.max(1, brokerConfig.get(SaslConfigs.MAX_PENDING_CONNECTIONS) / shards.size()),
+            Math.max(
+                1,
+                brokerConfig.get(SaslConfigs.MAX_PENDING_CONNECTIONS)
+                    / new ShardPlacement(shards.size()).countWithConnections()),
             brokerConfig.get(SaslConfigs.FAILURE_DELAY_MS));
     return shards.stream()
         .map(shard -> new SaslListener(mechanisms, limits, new ShardBackground(shard, pool)))

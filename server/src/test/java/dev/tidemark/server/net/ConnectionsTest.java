@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.tidemark.env.Connection;
 import dev.tidemark.env.InboundFrame;
 import dev.tidemark.server.fs.FileDescriptors;
+import dev.tidemark.testing.Await;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.lang.ref.WeakReference;
@@ -15,8 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Connection limits and idle timeouts. Every test runs on each available transport. */
 class ConnectionsTest {
@@ -121,6 +126,30 @@ class ConnectionsTest {
       out.writeInt(1);
       out.write(7);
       return readFrame(new DataInputStream(socket.getInputStream())).length == 1;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 0", "4, 1"})
+    void fromFourShardsOnTheFirstTakesNoConnections(int shards, int first) throws Exception {
+      List<Integer> used = new CopyOnWriteArrayList<>();
+      List<Connection.Acceptor> acceptors = new ArrayList<>();
+      IntStream.range(0, shards)
+          .forEach(
+              index ->
+                  acceptors.add(
+                      connection -> {
+                        used.add(index);
+                        return new Echo();
+                      }));
+      listen(new ShardNetwork(shard(), NetworkConfig.defaults()), "PLAINTEXT", null, acceptors);
+
+      try (Socket a = connect();
+          Socket b = connect();
+          Socket c = connect()) {
+        Await.until("all connections", () -> used.size() == List.of(a, b, c).size());
+      }
+
+      assertThat(used).containsExactlyInAnyOrder(first, first + 1, first + 2);
     }
 
     @Test

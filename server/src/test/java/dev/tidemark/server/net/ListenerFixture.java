@@ -100,12 +100,25 @@ abstract class ListenerFixture {
   void listen(
       ShardNetwork shared, String protocol, @Nullable ListenerTls tls, Connection.Acceptor acceptor)
       throws IOException, InterruptedException {
+    listen(shared, protocol, tls, List.of(acceptor));
+  }
+
+  /** Each acceptor stands for a data shard. */
+  void listen(
+      ShardNetwork shared,
+      String protocol,
+      @Nullable ListenerTls tls,
+      List<Connection.Acceptor> acceptors)
+      throws IOException, InterruptedException {
     network = shared;
     ConnectionAdmission admission =
         new ConnectionAdmission(shared, null, false, ListenerLimit.none());
     NettyListener listener =
         new NettyListener(
-            List.of(new NettyListener.OnShard(admission, acceptor)), protocol, protocol, tls);
+            acceptors.stream().map(one -> new NettyListener.OnShard(admission, one)).toList(),
+            protocol,
+            protocol,
+            tls);
     listeners.add(listener);
     port = listener.bind(loopback(0)).getPort();
     listener.accept();
