@@ -129,7 +129,8 @@ final class LogAppender {
     }
     ProducerWindow.Batch duplicate = state.producers.duplicateOf(header);
     if (duplicate == null) {
-      state.producers.checkClientBatch(header);
+      state.producers.checkClientBatch(
+          header, state.config().isTiered() && state.logStartOffset() > 0);
     }
     return duplicate;
   }

@@ -52,7 +52,8 @@ public final class TransactionChecks {
           "The transaction of producer %d may have ended in %s while it was verified. Retry."
               .formatted(batch.producerId(), log.id()));
     }
-    if (startsAtZero && window == null && batch.baseSequence() != 0) {
+    boolean isFirst = window == null || producers.lastOffsetOf(batch.producerId()) < 0;
+    if (startsAtZero && isFirst && batch.baseSequence() != 0) {
       throw new AppendRejectedException(
           Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
           "The first batch of producer %d for %s has the sequence %d instead of 0."

@@ -95,7 +95,14 @@ public final class TierMarks {
   }
 
   public static Owner disowned(MetadataImage image) {
-    return new Owner("", RemoteKeys.claim(image), owner(image).claimFailure);
+    Owner owner = owner(image);
+    String claim = RemoteKeys.claim(image);
+    return new Owner(
+        "",
+        claim,
+        claim.equals(owner.lastClaim)
+            ? owner.claimFailure
+            : "A restored node has started since the claim was made. Claim again.");
   }
 
   /** Whether a record or resource is one of these, rather than a user's config. */

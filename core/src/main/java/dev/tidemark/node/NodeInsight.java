@@ -9,6 +9,7 @@ import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.shard.ShardCalls;
+import dev.tidemark.tier.Tiers;
 import dev.tidemark.transaction.TransactionCoordinator;
 import java.util.List;
 import java.util.function.Consumer;
@@ -66,6 +67,11 @@ public final class NodeInsight {
     return replica(topic, partition) instanceof PartitionLeader leader
         ? owner(topic, partition).mirrors().status(leader)
         : null;
+  }
+
+  /** The tiered storage of the shard that owns the partition. */
+  public Tiers tiers(String topic, int partition) {
+    return owner(topic, partition).partitions().tiers();
   }
 
   private DataShard owner(String topic, int partition) {

@@ -84,6 +84,11 @@ public final class HostedReplica {
     return role == null ? highWatermark : role.highWatermark();
   }
 
+  /** The high watermark with which the current role started. */
+  public long inheritedHighWatermark() {
+    return highWatermark;
+  }
+
   /** Null unless the replica leads, or did so until its {@link #stop}. */
   public @Nullable LedEnd ledEnd() {
     return leader == null ? ledEnd : leader.ledEnd();

@@ -10,6 +10,7 @@ import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.controller.broker.BrokerIncarnation;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Directory;
+import dev.tidemark.env.ObjectStores;
 import dev.tidemark.env.Reply;
 import dev.tidemark.link.LinkDialers;
 import dev.tidemark.logdir.InitialVoters;
@@ -82,6 +83,7 @@ public final class ClusterNode {
   private HeapBudget heap = HeapBudget.UNLIMITED;
   private @Nullable Runbook supervisor;
   private int powerLosses;
+  private ObjectStores stores = ObjectStores.NONE;
   private int fatalErrors;
   private int incarnation;
   private boolean ready;
@@ -308,7 +310,8 @@ public final class ClusterNode {
             new NodeDialers(
                     data.stream().<Dialer>map(VirtualDialer::new).toList(),
                     new VirtualDialer(control))
-                .withLinks(data.stream().map(this::linkDialers).toList()));
+                .withLinks(data.stream().map(this::linkDialers).toList())
+                .withStores(stores));
     broker = started;
     attachObserver(started.insight(), data, control);
     if (config.cluster().isBroker()) {
@@ -596,5 +599,10 @@ public final class ClusterNode {
 
   public SimNode machine() {
     return machine;
+  }
+
+  /** Applies from the next start on. */
+  void setStores(ObjectStores buckets) {
+    stores = buckets;
   }
 }

@@ -17,6 +17,11 @@ record Epilogues(
   private static final int PERCENT_RECOVERIES = 15;
   private static final int PERCENT_RETURNS = 20;
   private static final int PERCENT_CONDITIONAL = 15;
+  private static final int PERCENT_TIERING = 30;
+
+  static boolean hasTiering(long seed) {
+    return new SeededRandomness(seed).fork("tiering").chance(PERCENT_TIERING);
+  }
 
   void run(boolean hasTransactions) throws IOException {
     SeededRandomness randomness = new SeededRandomness(seed).fork("epilogues");
@@ -36,6 +41,9 @@ record Epilogues(
     }
     if (coverage.addIf(Feature.CONDITIONAL_APPENDS, randomness.chance(PERCENT_CONDITIONAL))) {
       report("conditional appends", new ConditionalWriters(seed, lines).run());
+    }
+    if (coverage.addIf(Feature.TIERING, hasTiering(seed))) {
+      report("tiering", new TieredHistory(seed, lines).run());
     }
   }
 

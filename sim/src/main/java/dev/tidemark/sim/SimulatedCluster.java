@@ -14,6 +14,7 @@ import dev.tidemark.virtual.SentFrame;
 import dev.tidemark.virtual.SimNode;
 import dev.tidemark.virtual.SimShard;
 import dev.tidemark.virtual.Trace;
+import dev.tidemark.virtual.VirtualBucket;
 import dev.tidemark.virtual.VirtualDialer;
 import dev.tidemark.virtual.VirtualNetwork;
 import java.io.IOException;
@@ -56,6 +57,9 @@ public final class SimulatedCluster {
   /** Whatever helps this cluster to recover goes through here. */
   public final Runbook runbook = new Runbook(this);
 
+  /** The store of a cluster that names a bucket. */
+  public final VirtualBucket bucket;
+
   private final long seed;
   private final ClusterName name;
   private final Map<Integer, ClusterNode> nodes = new TreeMap<>();
@@ -92,6 +96,7 @@ public final class SimulatedCluster {
     this.name = name;
     this.scheduler = network.scheduler();
     this.network = network;
+    this.bucket = new VirtualBucket(scheduler, randomness("bucket"));
     this.client = newMachine("client").newShard("client");
   }
 
@@ -181,6 +186,7 @@ public final class SimulatedCluster {
               controllers,
               new InitialVoters.Listed("CONTROLLER", voters),
               overrides.get(id - 1)));
+      node(id).setStores(location -> bucket);
     }
     return this;
   }

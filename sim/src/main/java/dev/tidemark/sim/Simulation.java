@@ -210,6 +210,11 @@ public final class Simulation {
     return cluster.randomness("backups-964").chance(PERCENT_CUTS);
   }
 
+  /** Whether the seed has drawn a tiered topic. */
+  public boolean hasTiering() {
+    return Epilogues.hasTiering(seed);
+  }
+
   /** Whether the seed has drawn a second cluster. */
   public boolean hasLink() {
     return cluster.randomness("link").chance(PERCENT_LINKED);

@@ -50,6 +50,9 @@ final class NotDrawn {
           Map.entry(
               "tidemark.schemas.(listener|managed)",
               "ConditionalWriters sets them on a cluster of its own, whose configs are not counted"),
+          Map.entry(
+              "(tidemark\\.)?remote\\..* local\\.retention\\..*",
+              "Only a cluster with a bucket has them: that of TieredHistory, whose configs are not counted"),
           Map.entry("tidemark.single.machine", "Only doctor reads it"),
           Map.entry("tidemark.data.shards", "The simulator gives each process its shards itself"),
           Map.entry(

@@ -5,6 +5,7 @@ import dev.tidemark.env.Reply;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The background queues of one {@link SimShard}. */
@@ -45,18 +46,21 @@ final class SimBackground implements Background {
         () -> {
           if (shard.isAlive() && runTask(work, reply)) {
             waiting.remove();
-            startFirst(waiting);
+            startFirst(queue, waiting);
           }
         });
     if (waiting.size() == 1) {
-      startFirst(waiting);
+      startFirst(queue, waiting);
     }
   }
 
-  private void startFirst(ArrayDeque<Runnable> waiting) {
+  private void startFirst(String queue, ArrayDeque<Runnable> waiting) {
     Runnable first = waiting.peek();
     if (first != null) {
       long delayNs = NS_PER_US * (1 + durations.nextInt(MAX_DELAY_US));
+      if (queue.startsWith(REMOTE)) {
+        delayNs += TimeUnit.MILLISECONDS.toNanos(node.drawRemoteDelayMs());
+      }
       var unused = node.scheduler().after(delayNs, where, "work", first);
     }
   }

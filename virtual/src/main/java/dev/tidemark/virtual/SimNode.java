@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,7 @@ public final class SimNode {
   private @Nullable Incarnation process;
   private int incarnations;
   private int powerLosses;
+  private IntSupplier remoteDelayMs = () -> 0;
   private int thrownInIncarnation;
   private boolean frozen;
   private boolean hasSlowSyncs;
@@ -323,5 +325,14 @@ public final class SimNode {
   /** Grows whenever such an impairment is set or lifted, so that a poller misses no brief one. */
   public int storageImpairments() {
     return slowdowns + disk.faults().injections();
+  }
+
+  /** Makes each task that calls an object store wait so many milliseconds first. */
+  public void delayRemoteTasks(IntSupplier ms) {
+    remoteDelayMs = ms;
+  }
+
+  int drawRemoteDelayMs() {
+    return remoteDelayMs.getAsInt();
   }
 }

@@ -8,6 +8,7 @@ import dev.tidemark.metadata.MetadataBootstrap;
 import dev.tidemark.metadata.RegisteredShards;
 import dev.tidemark.metadata.RejectedException;
 import dev.tidemark.metadata.TidemarkTopicKeys;
+import dev.tidemark.metadata.TierMarks;
 import dev.tidemark.protocol.TopicLink;
 import java.util.ArrayList;
 import java.util.List;
@@ -172,6 +173,12 @@ public final class FeatureUpdate {
                 .formatted(broker.id(), shards));
       }
     }
+    if (dropsLevel(update, ClusterFeatures.UPGRADED_FORMAT_LEVEL)
+        && !TierMarks.topics(image).isEmpty()) {
+      throw rejected(
+          update,
+          "a topic is or was tiered, and an earlier release would lose track of its objects; keep the level");
+    }
     SortedMap<String, LinkConfig> links = LinkConfig.all(image);
     if (!links.isEmpty() && dropsLevel(update, ClusterFeatures.LINKS_LEVEL)) {
       throw rejected(update, "the link %s exists; delete it first".formatted(links.firstKey()));
@@ -185,6 +192,13 @@ public final class FeatureUpdate {
         throw rejected(
             update,
             "topic %s was promoted, and a broker of an earlier release could take its new records for duplicates; keep the level"
+                .formatted(topic));
+      }
+      if (dropsLevel(update, ClusterFeatures.UPGRADED_FORMAT_LEVEL)
+          && TierConfigRules.isEnabledIn(configs)) {
+        throw rejected(
+            update,
+            "topic %s is tiered, which an earlier release would ignore; keep the level"
                 .formatted(topic));
       }
       for (String key : new TreeSet<>(configs.keySet())) {

@@ -101,8 +101,12 @@ public final class ProducerState {
   /**
    * Rejects a client's batch with a stale epoch, an unexpected sequence or the wrong transaction
    * state.
+   *
+   * @param mayLackBatches whether this replica may have started its copy between a producer's last
+   *     batch and its marker, although clients can still read that batch
    */
-  public void checkClientBatch(BatchHeader batch) throws AppendRejectedException {
+  public void checkClientBatch(BatchHeader batch, boolean mayLackBatches)
+      throws AppendRejectedException {
     ProducerWindow window = producers.get(batch.producerId());
     if (window == null) {
       return;
@@ -114,7 +118,7 @@ public final class ProducerState {
       }
     } else if (window.lastSequence() != ProducerWindow.NO_SEQUENCE
         ? !window.follows(batch.baseSequence())
-        : batch.baseSequence() != 0) {
+        : batch.baseSequence() != 0 && !mayLackBatches) {
       if (window.isOlderThanCached(batch)) {
         throw new AppendRejectedException(
             Errors.DUPLICATE_SEQUENCE_NUMBER,

@@ -80,7 +80,7 @@ final class HistoryRestart {
     EpochEnd end = log.epochs().trueEndOffsetForEpoch(mark.lastEpoch());
     long offset = end.isUndefined() ? log.logEndOffset() : end.endOffsetExclusive();
     if (log.epochs().epochForOffset(offset - 1) != mark.lastEpoch()) {
-      offset = Math.min(offset, replica.highWatermark());
+      offset = Math.min(offset, replica.inheritedHighWatermark());
     }
     return Math.max(offset, log.logStartOffset());
   }

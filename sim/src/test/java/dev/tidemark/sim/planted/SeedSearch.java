@@ -51,6 +51,7 @@ final class SeedSearch {
       case "transactions.txt" -> simulation.hasTransactions();
       case "cuts.txt" -> simulation.hasCuts() && simulation.hasTransactions();
       case "share.txt" -> simulation.hasShareGroups();
+      case "tiering.txt" -> simulation.hasTiering();
       default -> true;
     };
   }

@@ -1,0 +1,240 @@
+package dev.tidemark.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.tidemark.metadata.RemoteKeys;
+import dev.tidemark.protocol.AdminErrors;
+import dev.tidemark.protocol.AdminRequests;
+import dev.tidemark.sim.load.PartitionFetch;
+import dev.tidemark.sim.load.Requests;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.AlterConfigsRequestData;
+import org.apache.kafka.common.message.AlterConfigsResponseData;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Test;
+
+/** The configs of tiered topics, and their readers beyond plain consumers. */
+class TieredTopicsTest extends TieredFixture {
+  private Errors create(String topic, Map<String, String> configs) {
+    return AdminErrors.first(
+        cluster.callController(AdminRequests.createTopic(topic, 1, 1, configs)));
+  }
+
+  @Test
+  void tieringNeedsABucketThatTheClusterMayNameAtRuntime() throws IOException {
+    cluster = new ClusterDriver(1, 3, Map.of("tidemark.remote.min.local.ms", "0"));
+    cluster.create(T, ALL, tiered("remote.storage.enable", "false"));
+    write(cluster, 0, 60);
+    assertThat(configure("remote.storage.enable", "true")).isEqualTo(Errors.INVALID_CONFIG);
+    assertThat(cluster.configure(ConfigResource.Type.BROKER, "1", RemoteKeys.URL, "s3://b"))
+        .isEqualTo(Errors.INVALID_CONFIG);
+    assertThat(cluster.configure(ConfigResource.Type.BROKER, "", RemoteKeys.URL, "/a/path"))
+        .isEqualTo(Errors.INVALID_REQUEST);
+
+    assertThat(cluster.configure(ConfigResource.Type.BROKER, "", RemoteKeys.URL, "s3://b"))
+        .isEqualTo(Errors.NONE);
+    assertThat(configure("remote.storage.enable", "true")).isEqualTo(Errors.NONE);
+
+    cluster.await(() -> cluster.role(1, T).log().logStartOffset() > 40);
+    assertThat(readFrom(cluster, 0)).isEqualTo(values(0, 60));
+  }
+
+  @Test
+  void configsThatWouldLoseOrStrandRecordsAreRejected() throws IOException {
+    start(Map.of());
+    String enable = "remote.storage.enable";
+
+    assertThat(
+            List.of(
+                create("compacted", Map.of(enable, "true", "cleanup.policy", "delete,compact")),
+                create(Topic.GROUP_METADATA_TOPIC_NAME, Map.of(enable, "true")),
+                create("long", Map.of(enable, "true", "local.retention.ms", "-1")),
+                configure("cleanup.policy", "compact"),
+                configure("retention.bytes", "0"),
+                configure("remote.log.copy.disable", "true"),
+                configure(enable, "false"),
+                configure(enable, null)))
+        .containsOnly(Errors.INVALID_CONFIG);
+  }
+
+  @Test
+  void aClusterThatMayReturnToTheLastReleaseHasNoTieredTopic() throws IOException {
+    start(Map.of());
+    assertThat(cluster.setFeature("tidemark.version", 4)).isEqualTo(Errors.INVALID_UPDATE_VERSION);
+    cluster.delete(T);
+    assertThat(cluster.setFeature("tidemark.version", 4)).isEqualTo(Errors.NONE);
+
+    assertThat(create(T, Map.of("remote.storage.enable", "true"))).isEqualTo(Errors.INVALID_CONFIG);
+  }
+
+  @Test
+  void withCopyingDisabledHistoryStaysAndNewRecordsStayLocal() throws IOException {
+    start(Map.of());
+    write(cluster, 0, 60);
+    assertThat(configure("local.retention.bytes", "-2")).isEqualTo(Errors.NONE);
+    assertThat(configure("remote.log.copy.disable", "true")).isEqualTo(Errors.NONE);
+    List<String> before = objectKeys();
+
+    write(cluster, 60, 60);
+
+    assertThat(objectKeys()).isEqualTo(before);
+    assertThat(readFrom(cluster, 0)).isEqualTo(values(0, 120));
+  }
+
+  @Test
+  void aCopyLagHoldsBackFullObjects() throws IOException {
+    start(
+        Map.of(),
+        "local.retention.bytes",
+        "-2",
+        "remote.copy.lag.ms",
+        "-1",
+        "remote.copy.lag.bytes",
+        "8000");
+    write(cluster, 0, 100);
+    assertThat(objectKeys()).isEmpty();
+
+    write(cluster, 100, 100);
+    assertThat(markIn(cluster).endOffset()).isBetween(70L, 130L);
+  }
+
+  @Test
+  void clientsCanAskWhereTheLocalAndTheTieredRecordsAre() throws IOException {
+    start(Map.of());
+    write(cluster, 0, 60);
+    TwinTopic client = new TwinTopic(cluster.cluster(), T);
+    long end = markIn(cluster).endOffset();
+
+    assertThat(LongStream.of(-2, -4, -5, -6).map(query -> client.listOffset(query).offset()))
+        .containsExactly(0L, localStart(cluster), end - 1, end);
+    assertThat(localStart(cluster)).isBetween(40L, end);
+  }
+
+  @Test
+  void recordsStayLocalForTheMinimumButAFutureTimestampKeepsNothing() throws IOException {
+    start(
+        Map.of("tidemark.remote.min.local.ms", "20000"),
+        "local.retention.bytes",
+        "-2",
+        "local.retention.ms",
+        "1000",
+        "message.timestamp.after.max.ms",
+        "" + Long.MAX_VALUE,
+        "segment.ms",
+        "" + Long.MAX_VALUE);
+    for (long timestampMs : List.of(1L, Long.MAX_VALUE / 2)) {
+      var record = new SimpleRecord(timestampMs, new byte[800]);
+      cluster.produceAll(1, T, MemoryRecords.withRecords(Compression.NONE, record));
+    }
+
+    cluster.runForMs(15_000);
+    assertThat(localStart(cluster)).isZero();
+    cluster.runForMs(10_000);
+    assertThat(localStart(cluster)).isEqualTo(2);
+  }
+
+  @Test
+  void marksAreNoConfigsToClientsAndSurviveASnapshot() throws IOException {
+    start(Map.of("metadata.log.max.record.bytes.between.snapshots", "500"));
+    write(cluster, 0, 120);
+    var legacy =
+        new AlterConfigsRequestData.AlterConfigsResource()
+            .setResourceName("tier " + cluster.topicId(T));
+    var request = new AlterConfigsRequestData();
+    request.resources().add(legacy);
+    var response = (AlterConfigsResponseData) cluster.callController(request);
+    assertThat(response.responses().get(0).errorCode()).isEqualTo(Errors.INVALID_REQUEST.code());
+
+    cluster.cluster().all().forEach(ClusterNode::kill);
+    cluster.cluster().startAll();
+    cluster.await(() -> cluster.isr(T).size() == 3);
+
+    assertThat(readFrom(cluster, 0)).isEqualTo(values(0, 120));
+  }
+
+  @Test
+  void aShareGroupReadsHistoryInsteadOfSkippingIt() throws IOException {
+    start(Map.of());
+    cluster.create(Topic.GROUP_METADATA_TOPIC_NAME, ALL);
+    cluster.create(Topic.SHARE_GROUP_STATE_TOPIC_NAME, ALL);
+    cluster.configure(
+        ConfigResource.Type.GROUP, ShareClient.GROUP, "share.auto.offset.reset", "earliest");
+    write(cluster, 0, 60);
+    bucket().setPercentFailures(30);
+    ShareClient member = new ShareClient(cluster, "a", T).join();
+
+    Set<String> received = new HashSet<>();
+    for (int fetches = 0; fetches < 500 && received.size() < 60; fetches++) {
+      received.addAll(member.fetch(1));
+      cluster.runForMs(50);
+    }
+
+    assertThat(localStart(cluster)).isGreaterThan(40);
+    assertThat(received).hasSize(60);
+  }
+
+  @Test
+  void readersOfManyPartitionsTakeTurnsInASmallCacheAndDownloadEachByteOnce() throws IOException {
+    int partitions = 20;
+    int records = 60;
+    cluster = new ClusterDriver(1, 1, bucketWith(Map.of("tidemark.remote.cache.bytes", "3000")));
+    cluster.create(T, partitions, List.of(1), tiered());
+    for (int i = 0; i < partitions * records; i++) {
+      var batch = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(1, new byte[40]));
+      cluster.awaitResult(cluster.produce(1, Requests.produce(T, i % partitions, -1, batch)));
+    }
+    cluster.runForMs(SETTLE_MS);
+    long before = bucket().downloadedBytes();
+
+    long[] positions = new long[partitions];
+    for (int fetches = 0; LongStream.of(positions).sum() < partitions * records; fetches++) {
+      assertThat(fetches).isLessThan(2_000);
+      var response =
+          (FetchResponseData)
+              cluster.awaitResult(
+                  cluster.send(1, ApiKeys.FETCH, (short) 12, fetchOf(positions), any -> any));
+      for (var part : response.responses().get(0).partitions()) {
+        assertThat(part.errorCode()).isZero();
+        positions[part.partitionIndex()] += TwinTopic.batchesIn(part).size();
+      }
+      if (LongStream.of(positions).max().orElseThrow() == records) {
+        assertThat(LongStream.of(positions).min().orElseThrow()).isPositive();
+      }
+    }
+
+    long stored = objectKeys().stream().mapToLong(key -> bucket().objects().get(key).length).sum();
+    assertThat(bucket().downloadedBytes() - before).isLessThan(stored * 6 / 5);
+  }
+
+  private static FetchRequestData fetchOf(long[] positions) {
+    FetchRequestData request = PartitionFetch.request(T, 0, 0);
+    request
+        .topics()
+        .get(0)
+        .setPartitions(
+            IntStream.range(0, positions.length)
+                .mapToObj(
+                    i ->
+                        PartitionFetch.request(T, i, positions[i])
+                            .topics()
+                            .get(0)
+                            .partitions()
+                            .get(0))
+                .toList());
+    return request;
+  }
+}
