@@ -1,6 +1,7 @@
 package dev.tidemark.server.dashboard;
 
 import dev.tidemark.protocol.FetchedPartitionData;
+import dev.tidemark.server.call.HistoryFetch;
 import dev.tidemark.server.dashboard.BrokerCalls.Peer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,6 +28,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
  */
 record FetchedBatches(ByteBuffer bytes, List<Batch> batches, long nextOffset) {
   private static final int VERSION = 12;
+  private static final int HISTORY_WAIT_MS = BrokerCalls.TIMEOUT_MS - 500;
 
   /** What a consumer with read_committed does with a batch. */
   enum Visibility {
@@ -81,6 +83,16 @@ record FetchedBatches(ByteBuffer bytes, List<Batch> batches, long nextOffset) {
     request
         .topics()
         .add(new FetchTopic().setTopic(partition.topic()).setPartitions(List.of(position)));
+    var data = HistoryFetch.send(request, HISTORY_WAIT_MS, one -> send(leader, one));
+    if (HistoryFetch.isLoading(request, data)) {
+      throw new RejectedException(
+          "its history is still being downloaded from the bucket; try again");
+    }
+    return data;
+  }
+
+  private static FetchResponseData.PartitionData send(Peer leader, FetchRequestData request)
+      throws IOException {
     var response = (FetchResponseData) leader.call(request, VERSION);
     BrokerCalls.check(response.errorCode());
     if (response.responses().isEmpty()) {

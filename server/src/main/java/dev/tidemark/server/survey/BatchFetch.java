@@ -2,6 +2,7 @@ package dev.tidemark.server.survey;
 
 import dev.tidemark.protocol.FetchedPartitionData;
 import dev.tidemark.server.call.Caller;
+import dev.tidemark.server.call.HistoryFetch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class BatchFetch {
   private static final int FETCH_VERSION = 12;
   private static final int FETCH_BYTES = 1 << 20;
+  private static final int HISTORY_WAIT_MS = 2_000;
 
   private BatchFetch() {}
 
@@ -34,17 +36,27 @@ public final class BatchFetch {
     request
         .topics()
         .add(new FetchTopic().setTopic(partition.topic()).setPartitions(List.of(position)));
-    FetchResponseData response =
-        (FetchResponseData) caller.call(leader.host(), leader.port(), request, FETCH_VERSION);
     PartitionData data =
-        response.responses().isEmpty()
-            ? new PartitionData().setErrorCode(response.errorCode())
-            : response.responses().get(0).partitions().get(0);
+        HistoryFetch.send(request, HISTORY_WAIT_MS, one -> send(caller, leader, one));
+    if (HistoryFetch.isLoading(request, data)) {
+      throw new IOException(
+          "%s has not downloaded offset %d from the bucket yet; try again."
+              .formatted(partition, offset));
+    }
     if (data.errorCode() != Errors.NONE.code()) {
       throw new IOException(
           "reading %s at offset %d failed with %s."
               .formatted(partition, offset, Errors.forCode(data.errorCode())));
     }
     return FetchedPartitionData.recordsOf(data);
+  }
+
+  private static PartitionData send(Caller caller, Node leader, FetchRequestData request)
+      throws IOException {
+    FetchResponseData response =
+        (FetchResponseData) caller.call(leader.host(), leader.port(), request, FETCH_VERSION);
+    return response.responses().isEmpty()
+        ? new PartitionData().setErrorCode(response.errorCode())
+        : response.responses().get(0).partitions().get(0);
   }
 }

@@ -6,6 +6,7 @@ import dev.tidemark.cli.backup.transfer.OffsetKind;
 import dev.tidemark.cli.backup.transfer.Retries;
 import dev.tidemark.protocol.FetchedPartitionData;
 import dev.tidemark.protocol.batch.BatchHeader;
+import dev.tidemark.server.call.HistoryFetch;
 import dev.tidemark.server.link.TopicFacts;
 import dev.tidemark.server.survey.ClusterCalls;
 import java.io.IOException;
@@ -26,6 +27,7 @@ record LeaderSource(Leaders leaders, Retries retries, TopicFacts topic, TopicPar
     implements LogSource {
   private static final int FETCH_VERSION = 13;
   private static final int FETCH_BYTES = 512 << 10;
+  private static final int HISTORY_WAIT_MS = 5_000;
 
   @Override
   public Read read(long offset, boolean onlyOne) throws ClusterException, InterruptedException {
@@ -53,13 +55,7 @@ record LeaderSource(Leaders leaders, Retries retries, TopicFacts topic, TopicPar
             .setPartitionMaxBytes(maxBytes);
     var request = new FetchRequestData();
     request.topics().add(new FetchTopic().setTopicId(topic.id()).setPartitions(List.of(position)));
-    var response = (FetchResponseData) leaders.call(leader.node(), request, FETCH_VERSION);
-    ClusterCalls.check("Fetch", response.errorCode(), null);
-    Thread.sleep(response.throttleTimeMs());
-    if (response.responses().isEmpty()) {
-      throw new IOException("a quota throttles this user");
-    }
-    PartitionData data = response.responses().get(0).partitions().get(0);
+    PartitionData data = HistoryFetch.send(request, HISTORY_WAIT_MS, one -> send(leader, one));
     if (data.errorCode() != Errors.OFFSET_OUT_OF_RANGE.code()
         && data.errorCode() != Errors.OFFSET_NOT_AVAILABLE.code()) {
       ClusterCalls.check("Fetch", data.errorCode(), null);
@@ -75,6 +71,17 @@ record LeaderSource(Leaders leaders, Retries retries, TopicFacts topic, TopicPar
       throw new IOException("its leader returns no records");
     }
     return new Read(leader.epoch(), startOffset, highWatermark, batches);
+  }
+
+  private PartitionData send(Leaders.Leader leader, FetchRequestData request)
+      throws IOException, InterruptedException {
+    var response = (FetchResponseData) leaders.call(leader.node(), request, FETCH_VERSION);
+    ClusterCalls.check("Fetch", response.errorCode(), null);
+    Thread.sleep(response.throttleTimeMs());
+    if (response.responses().isEmpty()) {
+      throw new IOException("a quota throttles this user");
+    }
+    return response.responses().get(0).partitions().get(0);
   }
 
   private static List<ByteBuffer> split(PartitionData data, long offset) throws IOException {
