@@ -72,6 +72,10 @@ public final class RemoteKeys {
         () -> form);
   }
 
+  public static boolean isRemoteKey(String key) {
+    return KEYS.containsKey(key);
+  }
+
   /** Null if no bucket is named. */
   public static ObjectStores.@Nullable Location location(
       EffectiveConfigs configs, MetadataImage image) {

@@ -38,6 +38,10 @@ final class RecordLoss {
     if (key.equals(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG)) {
       return !Boolean.parseBoolean(before) && (value == null || Boolean.parseBoolean(value));
     }
+    if (key.equals(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG)) {
+      return Boolean.parseBoolean(before)
+          && (value == null || !Boolean.parseBoolean(value.strip()));
+    }
     // If the same run adds the limit's policy, that change needs the consent.
     String policy = LIMITS.get(key);
     return policy != null

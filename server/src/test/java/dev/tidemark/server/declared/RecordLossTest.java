@@ -28,6 +28,10 @@ class RecordLossTest {
           compact,delete | cleanup.policy                 |       | compact        | false
           delete         | unclean.leader.election.enable | false | TRUE           | true
           delete         | unclean.leader.election.enable | true  | false          | false
+          delete         | remote.storage.enable          | true  | false          | true
+          delete         | remote.storage.enable          | true  |                | true
+          delete         | remote.storage.enable          | false | true           | false
+          delete         | local.retention.ms             | 100   | 99             | false
           delete         | max.message.bytes              | 100   | 99             | false
           """)
   void aChangeDropsRecordsIfItKeepsFewer(

@@ -5,6 +5,7 @@ import dev.tidemark.cli.backup.transfer.ClusterAccess;
 import dev.tidemark.cli.backup.transfer.ClusterException;
 import dev.tidemark.metadata.HealingConfig;
 import dev.tidemark.metadata.MetadataBootstrap;
+import dev.tidemark.metadata.RemoteKeys;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -111,7 +112,8 @@ final class MetadataRestore {
             values.entrySet().stream()
                 .map(
                     one -> new Change("config", nameOf(resource), one.getKey(), one.getValue(), ""))
-                .filter(isSeeded.negate())
+                // A new cluster gets its bucket before the restore.
+                .filter(one -> !isSeeded.test(one) && !RemoteKeys.isRemoteKey(one.key()))
                 .forEach(one -> own.add(one.subject())));
     for (SavedCluster.Configs wanted : saved) {
       ConfigResource resource = wanted.resource();

@@ -38,7 +38,10 @@ record RestorePlan(
     PlanText text = new PlanText();
     selection.describe(text);
     SavedCluster saved = selection.generation().cluster();
-    List<TopicState> all = TopicState.read(cluster, leaders, selection.topics());
+    List<TopicState> all = new ArrayList<>();
+    for (TopicState topic : TopicState.read(cluster, leaders, selection.topics())) {
+      all.add(new RestoredTiering(cluster, text).fit(topic));
+    }
     List<TopicState> topics = new ArrayList<>(all);
     MetadataRestore metadata = MetadataRestore.none(cluster);
     if (selection.isWhole()) {

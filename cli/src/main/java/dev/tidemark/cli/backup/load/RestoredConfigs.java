@@ -26,6 +26,8 @@ final class RestoredConfigs {
   static Map<String, String> initial(RestoredTopic topic) {
     Map<String, String> configs = new TreeMap<>(topic.saved().configs());
     configs.remove(CommitConfig.SLACK); // its epoch markers would take offsets
+    // They are valid only beside the retention and policy that beforeRecords sets.
+    configs.keySet().removeAll(RestoredTiering.configsOf(topic.saved()).keySet());
     if (needsDeletePolicy(topic.saved())) {
       configs.put(POLICY, TopicConfig.CLEANUP_POLICY_DELETE);
     }
@@ -46,6 +48,7 @@ final class RestoredConfigs {
     SavedTopic saved = state.topic().saved();
     Map<String, String> changes = new TreeMap<>(saved.defaults());
     changes.entrySet().removeAll(effective.entrySet());
+    changes.putAll(RestoredTiering.configsOf(saved));
     changes.keySet().removeIf(state::hasSettled);
     if (needsDeletePolicy(saved)) {
       changes.remove(POLICY);

@@ -8,6 +8,7 @@ import dev.tidemark.cli.backup.transfer.Retries;
 import dev.tidemark.metadata.BackupKeys;
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.MoveKeys;
+import dev.tidemark.metadata.RemoteKeys;
 import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.server.link.GroupOffsets;
 import dev.tidemark.server.survey.ClusterCalls;
@@ -41,11 +42,15 @@ record MetadataBackup(ClusterAccess cluster) {
           ConfigResource.Type.CLIENT_METRICS,
               ConfigEntry.ConfigSource.DYNAMIC_CLIENT_METRICS_CONFIG);
 
-  /** Whether a config means the same after a restore. Links and running moves are not restored. */
+  /**
+   * Whether a config means the same after a restore. Links and running moves are not restored, and
+   * a rehearsal must not write to the original's bucket.
+   */
   static boolean isPortable(String key) {
     return !TopicLink.isLinkKey(key)
         && !key.contains(".replication.throttled.")
         && !BackupKeys.contains(key)
+        && !RemoteKeys.isRemoteKey(key)
         && !key.equals(MoveKeys.THROTTLED_RATE)
         && !key.equals(CommitConfig.DRAINING);
   }
@@ -100,7 +105,7 @@ record MetadataBackup(ClusterAccess cluster) {
           described.getValue().entries().stream().filter(one -> one.source() == source).toList()) {
         if (entry.value() != null && isPortable(entry.name())) {
           values.put(entry.name(), entry.value());
-        } else if (!BackupKeys.contains(entry.name())) {
+        } else if (!BackupKeys.contains(entry.name()) && !entry.name().equals(RemoteKeys.CLAIM)) {
           omitted.add("the config " + entry.name());
         }
       }

@@ -4,6 +4,7 @@ import dev.tidemark.server.diagnosis.Phrases;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.apache.kafka.common.config.TopicConfig;
 import org.jspecify.annotations.Nullable;
 
@@ -75,6 +76,22 @@ public record SavedTopic(
   /** The value that one of {@link #KEPT_DEFAULTS} had. */
   public String effective(String key) {
     return configs.getOrDefault(key, defaults.getOrDefault(key, ""));
+  }
+
+  public SavedTopic withoutConfigs(Collection<String> keys) {
+    Map<String, String> kept = new TreeMap<>(configs);
+    kept.keySet().removeAll(keys);
+    return new SavedTopic(
+        name,
+        id,
+        generation,
+        savedMs,
+        deletedMs,
+        replicationFactor,
+        kept,
+        defaults,
+        partitions,
+        offsets);
   }
 
   public SavedTopic deletedAt(long wallMs) {
