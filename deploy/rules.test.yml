@@ -378,3 +378,33 @@ tests:
           - exp_labels: { severity: warning, link: old, topic: stuck }
             exp_annotations:
               summary: "The mirror stuck has stopped or is over 30 s behind. Run: tidemark link describe old"
+
+  - name: Tiered storage
+    interval: 1m
+    input_series:
+      - { series: 'tidemark_remote_store_state{instance="a", state="ok"}', values: 1x10 }
+      - { series: 'tidemark_remote_store_state{instance="b", state="unavailable"}', values: 1x10 }
+      - { series: 'tidemark_remote_upload_overdue_seconds{topic="brief"}', values: 0 400 400 0x7 }
+      - { series: 'tidemark_remote_upload_overdue_seconds{topic="stuck"}', values: 240+60x10 }
+      - { series: 'tidemark_remote_unreadable{topic="brief", partition="0"}', values: 0 1 0x8 }
+      - { series: 'tidemark_remote_unreadable{topic="damaged", partition="0"}', values: 1x10 }
+    alert_rule_test:
+      - { alertname: TidemarkRemoteStore, eval_time: 4m }
+      - alertname: TidemarkRemoteStore
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: b }
+            exp_annotations:
+              summary: "b cannot upload to the bucket, so its disks fill. Run: tidemark doctor"
+      - alertname: TidemarkRemoteUploadOverdue
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: { severity: warning, topic: stuck }
+            exp_annotations:
+              summary: "The uploads of stuck are overdue, so its disks fill. Run: tidemark doctor"
+      - alertname: TidemarkRemoteHistory
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: { severity: critical, topic: damaged }
+            exp_annotations:
+              summary: "damaged has a missing or damaged object in the bucket. Run: tidemark doctor"

@@ -150,6 +150,28 @@ groups:
         annotations:
           summary: "The cluster has had no complete backup within its limit. Run: tidemark doctor"
 
+      # Summed, so that the alert does not restart when a store changes between two bad ones.
+      - alert: TidemarkRemoteStore
+        expr: sum without (state) (tidemark_remote_store_state{state!="ok"}) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} cannot upload to the bucket, so its disks fill. Run: tidemark doctor"
+
+      - alert: TidemarkRemoteUploadOverdue
+        expr: tidemark_remote_upload_overdue_seconds > 300
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The uploads of {{ $labels.topic }} are overdue, so its disks fill. Run: tidemark doctor"
+
+      - alert: TidemarkRemoteHistory
+        expr: sum without (partition) (tidemark_remote_unreadable) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.topic }} has a missing or damaged object in the bucket. Run: tidemark doctor"
+
       - alert: TidemarkReplicaRepaired
         expr: >-
           increase(tidemark_scrub_repaired_ranges_total[1h]) > 0

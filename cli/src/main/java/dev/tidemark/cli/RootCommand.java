@@ -30,6 +30,7 @@ import dev.tidemark.cli.quota.QuotaCommand;
 import dev.tidemark.cli.records.ConsumeCommand;
 import dev.tidemark.cli.records.FenceCommand;
 import dev.tidemark.cli.records.ProduceCommand;
+import dev.tidemark.cli.remote.RemoteCommand;
 import dev.tidemark.cli.schema.SchemaCommand;
 import dev.tidemark.cli.topic.TopicCommand;
 import dev.tidemark.cli.transaction.TransactionCommand;
@@ -73,6 +74,7 @@ final class RootCommand implements Runnable {
           BrokerCommand.class,
           BalanceCommand.class,
           HealingCommand.class,
+          RemoteCommand.class,
           ClusterIdCommand.class,
           QuorumCommand.class,
           FeatureCommand.class,

@@ -8,7 +8,9 @@ import dev.tidemark.healing.HealingStatus;
 import dev.tidemark.link.SyncStatus;
 import dev.tidemark.metrics.Latency;
 import dev.tidemark.shard.ShardCalls;
+import dev.tidemark.tier.BucketStatus;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
@@ -21,6 +23,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Takes snapshots of a broker's replicas on request, from all its shards. Owned by shard 0. */
 public final class ReplicationMonitor {
+  private static final List<BucketStatus.State> BEST_FIRST =
+      List.of(
+          BucketStatus.State.UNUSED,
+          BucketStatus.State.OK,
+          BucketStatus.State.UNCLAIMED,
+          BucketStatus.State.UNAVAILABLE,
+          BucketStatus.State.NOT_CONFIGURED);
+
   private final int brokerId;
   private final ShardCalls<ShardMonitor> shards;
   private final Shard shard;
@@ -126,7 +136,20 @@ public final class ReplicationMonitor {
             ? new TreeSet<>(all(pages, ShardMonitor.Page::unconfirmed).toList())
             : null,
         healing.get(),
-        all(pages, ShardMonitor.Page::overdue).toList());
+        all(pages, ShardMonitor.Page::overdue).toList(),
+        worstOf(pages.stream().map(ShardMonitor.Page::bucket).toList()));
+  }
+
+  /** The state of the shard that is worst off. A claim is handled once all shards know of it. */
+  private static BucketStatus worstOf(List<BucketStatus> shards) {
+    BucketStatus worst =
+        Collections.max(
+            shards,
+            Comparator.comparingInt((BucketStatus one) -> BEST_FIRST.indexOf(one.state()))
+                .thenComparingLong(BucketStatus::forMs));
+    return shards.stream().allMatch(one -> one.lastClaim().equals(worst.lastClaim()))
+        ? worst
+        : new BucketStatus(worst.state(), worst.detail(), worst.forMs(), "", "");
   }
 
   private static <T> Stream<T> all(

@@ -6,6 +6,7 @@ import dev.tidemark.link.SyncStatus;
 import dev.tidemark.maintenance.OverdueRemoval;
 import dev.tidemark.repair.compare.ReplicaDifference;
 import dev.tidemark.repair.scrub.DamagedRange;
+import dev.tidemark.tier.BucketStatus;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  *     lease nor a recent replica round; null if it uses no rounds
  * @param healing null unless healing is enabled and this broker does it
  * @param overdue the removals that have been due for longest
+ * @param bucket null from a release without tiered storage
  */
 public record ReplicationSnapshot(
     int brokerId,
@@ -52,7 +54,8 @@ public record ReplicationSnapshot(
     List<DiskTrend> disks,
     @Nullable SortedSet<String> unconfirmed,
     @Nullable HealingStatus healing,
-    List<OverdueRemoval> overdue) {
+    List<OverdueRemoval> overdue,
+    @Nullable BucketStatus bucket) {
 
   public ReplicationSnapshot {
     // Earlier releases do not send these fields.
@@ -87,6 +90,7 @@ public record ReplicationSnapshot(
         disks,
         unconfirmed,
         healing,
-        overdue);
+        overdue,
+        bucket);
   }
 }

@@ -22,6 +22,7 @@ import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.shard.Join;
 import dev.tidemark.shard.ShardPlacement.Share;
+import dev.tidemark.tier.BucketStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -68,7 +69,8 @@ public final class ShardMonitor {
       List<DamagedRange> damage,
       List<ReplicaDifference> differences,
       List<OverdueRemoval> overdue,
-      List<String> failures) {}
+      List<String> failures,
+      BucketStatus bucket) {}
 
   public ShardMonitor(int brokerId, Shard shard, Share share, Partitions partitions) {
     this.brokerId = brokerId;
@@ -165,7 +167,8 @@ public final class ShardMonitor {
         overdue == null || query.after() != null
             ? List.of()
             : overdue.all().stream().limit(MAX_OVERDUE).toList(),
-        failures.unrecovered());
+        failures.unrecovered(),
+        partitions.tiers().bucketStatus());
   }
 
   private List<PartitionReplica> select(SnapshotQuery query) {
@@ -189,7 +192,9 @@ public final class ShardMonitor {
     }
     if (query.troubledOnly()) {
       selected.removeIf(
-          replica -> !(replica instanceof PartitionLeader && status(replica).needsDiagnosis()));
+          replica ->
+              !((replica instanceof PartitionLeader || replica.log().config().isTiered())
+                  && status(replica).needsDiagnosis()));
     }
     return selected;
   }
@@ -212,6 +217,7 @@ public final class ShardMonitor {
         LeaderlessLog.of(replica),
         mirrors != null && replica instanceof PartitionLeader leader
             ? mirrors.status(leader)
-            : null);
+            : null,
+        partitions.tiers().statusOf(replica));
   }
 }

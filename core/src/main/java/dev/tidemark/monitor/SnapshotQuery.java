@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param eventsSinceMs the time of the oldest event to include, on the broker's wall clock
  * @param groups whether to include consumer groups
  * @param troubledOnly whether to list only the replicas that lead a partition with a stalled high
- *     watermark, a lagging follower, an open transaction or frequent elections. Earlier releases
- *     list all
+ *     watermark, a lagging follower, an open transaction or frequent elections, and those with a
+ *     problem of tiered storage. Earlier releases list all
  */
 public record SnapshotQuery(
     @Nullable List<TopicPartition> partitions,

@@ -162,13 +162,17 @@ public final class NodeMetrics {
     return null;
   }
 
-  private static void visitPartition(MetricVisitor visitor, HostedReplica replica) {
+  private void visitPartition(MetricVisitor visitor, HostedReplica replica) {
     PartitionLog log = replica.log();
     List<String> labels =
         List.of("topic", log.id().topic(), "partition", String.valueOf(log.id().partition()));
     visitor.gauge("kafka_log_log_size", labels, log.sizeInBytes());
     visitor.gauge("kafka_log_log_numlogsegments", labels, log.files().segmentCount());
-    visitor.gauge("kafka_log_log_logstartoffset", labels, log.logStartOffset());
+    PartitionReplica role = replica.role();
+    visitor.gauge(
+        "kafka_log_log_logstartoffset",
+        labels,
+        role == null ? log.logStartOffset() : partitions.clientLog(role).startOffset());
     visitor.gauge("kafka_log_log_logendoffset", labels, log.logEndOffset());
     PartitionLeader leader = replica.leader();
     if (leader != null) {

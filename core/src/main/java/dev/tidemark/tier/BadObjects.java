@@ -1,5 +1,7 @@
 package dev.tidemark.tier;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.tidemark.log.common.LogId;
 import dev.tidemark.metadata.TierMark;
 import java.util.HashMap;
@@ -66,6 +68,11 @@ public final class BadObjects {
       return null;
     }
     return problem == null ? null : problem.message;
+  }
+
+  /** The offset that follows the records of the object that {@link #of} names; -1 for none. */
+  public long endOffsetOf(LogId log, TierMark mark) {
+    return of(log, mark) == null ? -1 : requireNonNull(found.get(log)).endOffset;
   }
 
   public void forget(LogId log) {

@@ -1,5 +1,7 @@
 package dev.tidemark.tier;
 
+import java.util.Locale;
+
 /**
  * How one data shard finds the bucket.
  *
@@ -19,6 +21,11 @@ public record BucketStatus(
     /** The last request failed, or one has not returned for long. */
     UNAVAILABLE,
     /** The bucket does not name this cluster as its owner, so the cluster only reads from it. */
-    UNCLAIMED
+    UNCLAIMED;
+
+    /** As commands and metrics spell it. */
+    public String word() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
   }
 }

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * @param problem one sentence that names what holds up this partition's uploads, or the missing or
  *     damaged objects of its history; null if there is none
  * @param claimLoss one sentence on the history that the last claim found missing; null for none
+ * @param unreadableEndOffset if the problem is a missing or damaged object, the offset that follows
+ *     its records; otherwise -1
+ * @param outdated whether the leader has yet to compare its history with the bucket, after a claim
  */
 public record RemoteStatus(
     long startOffset,
@@ -21,4 +24,10 @@ public record RemoteStatus(
     long lagBytes,
     long overdueMs,
     @Nullable String problem,
-    @Nullable String claimLoss) {}
+    @Nullable String claimLoss,
+    long unreadableEndOffset,
+    boolean outdated) {
+  public boolean hasUnreadableObject() {
+    return unreadableEndOffset >= 0;
+  }
+}

@@ -77,6 +77,7 @@ class ModulesTest {
       losttail:    common cluster schema
       node:        common
       quota:       common
+      remote:      common
       records:     common cluster schema
       topic:       common cluster move
       transaction: common cluster
@@ -92,7 +93,7 @@ class ModulesTest {
       health:      common cluster losttail
       verify:      common cluster health
       .:           common acl apply backup broker config dev failover feature group health link \
-                   losttail move node quorum quota records schema topic transaction user verify
+                   losttail move node quorum quota records remote schema topic transaction user verify
       """;
 
   private static final String SCHEMAS =

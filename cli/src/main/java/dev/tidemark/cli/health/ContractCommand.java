@@ -8,6 +8,7 @@ import dev.tidemark.cli.common.ExitCodes;
 import dev.tidemark.cli.common.OutputOptions;
 import dev.tidemark.cli.common.TextTable;
 import dev.tidemark.cli.common.WaitNotice;
+import dev.tidemark.monitor.RemoteUsage;
 import dev.tidemark.server.contract.Contract;
 import dev.tidemark.server.contract.Finding;
 import dev.tidemark.server.contract.Tolerance;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.internals.Topic;
@@ -37,11 +39,13 @@ import picocli.CommandLine.Parameters;
     name = "contract",
     description = "Shows what topics promise: durability, ordering, freshness and a single writer.")
 public final class ContractCommand implements Callable<Integer> {
+  /** {@code tiered} has the tiered ones of the topics, by name. */
   record Report(
       List<Contract> topics,
       List<String> unmet,
       List<String> unknown,
-      @Nullable Tolerance tolerance) {}
+      @Nullable Tolerance tolerance,
+      Map<String, RemoteUsage> tiered) {}
 
   private static final String FORMS =
       "durability=N (broker losses), power-loss, ordering, freshness=DURATION or single-writer";
@@ -104,8 +108,10 @@ public final class ContractCommand implements Callable<Integer> {
           .forEach(text -> unmet.add(HiddenTopics.CAUSE + ", which may not promise " + text));
     }
     Tolerance tolerance = survey.tolerance();
+    Map<String, RemoteUsage> tiered = RemoteUsage.byTopic(survey.snapshots());
+    tiered.keySet().retainAll(contracts.stream().map(Contract::topic).collect(Collectors.toSet()));
     output.print(
-        new Report(contracts, unmet, unknown, tolerance),
+        new Report(contracts, unmet, unknown, tolerance, tiered),
         () -> {
           if (contracts.isEmpty() && !survey.hidesTopics()) {
             System.out.println("There are no topics.");
@@ -116,7 +122,7 @@ public final class ContractCommand implements Callable<Integer> {
               System.out.println(
                   contract.topic() + " promises " + String.join(", ", required) + ".");
             } else {
-              print(contract, unserved);
+              print(contract, unserved, tiered.get(contract.topic()));
             }
           }
           if (tolerance != null && requirements.isEmpty()) {
@@ -198,7 +204,8 @@ public final class ContractCommand implements Callable<Integer> {
     return "acks=all now waits for " + copies + (copies == 1 ? " replica" : " replicas");
   }
 
-  private void print(Contract contract, List<TopicPartition> unserved) {
+  private void print(
+      Contract contract, List<TopicPartition> unserved, @Nullable RemoteUsage tiers) {
     System.out.println(contract.topic() + ": " + availability(contract, unserved));
     TextTable table = new TextTable("PROMISE", "STATE", "ENFORCED-BY");
     contract
@@ -209,8 +216,21 @@ public final class ContractCommand implements Callable<Integer> {
     table.add("freshness", contract.freshness().statement(), contract.freshness().enforcedBy());
     table.add(
         "single writer", contract.singleWriter().statement(), contract.singleWriter().enforcedBy());
+    if (tiers != null) {
+      table.add(
+          "history",
+          "as durable as the bucket, which has the only copy",
+          "remote.storage.enable=true");
+    }
     table.print();
     System.out.println();
+    if (tiers != null) {
+      System.out.printf(
+          "The bucket has %s. The leaders' disks have %s, of which %s are not uploaded yet.%n",
+          Phrases.megabytes((double) tiers.remoteBytes()),
+          Phrases.megabytes((double) tiers.localBytes()),
+          Phrases.megabytes((double) tiers.lagBytes()));
+    }
     System.out.println(
         "Without a controller quorum, " + contract.withoutQuorum().statement() + ".");
     if (contract.withoutQuorum().exception() != null) {

@@ -3,6 +3,7 @@ package dev.tidemark.cli.link;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.cli.common.Polling;
 import dev.tidemark.link.MirrorProblem;
 import dev.tidemark.link.MirrorStatus;
 import dev.tidemark.metadata.LinkConfig;

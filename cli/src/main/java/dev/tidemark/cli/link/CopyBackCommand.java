@@ -1,6 +1,7 @@
 package dev.tidemark.cli.link;
 
 import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.cli.common.Polling;
 import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.monitor.ReplicaStatus;
 import dev.tidemark.protocol.TopicLink;
@@ -152,7 +153,7 @@ final class CopyBackCommand extends TopicsCommand {
             partition,
             new BackCopier.Range(
                 sharedEnd,
-                Math.max(sharedEnd, leader.logStartOffset()),
+                Math.max(sharedEnd, leader.clientStartOffset()),
                 leader.logEndOffset(),
                 BackCopier.Range.promotionOf(topic),
                 topic.link().state() == TopicLink.State.FENCED));

@@ -54,7 +54,8 @@ final class EpochEnds {
         .filter(
             end ->
                 end.getValue() > 0
-                    && end.getValue() <= requireNonNull(leaders.get(end.getKey())).logStartOffset())
+                    && end.getValue()
+                        <= requireNonNull(leaders.get(end.getKey())).clientStartOffset())
         .map(Map.Entry::getKey)
         .toList();
   }

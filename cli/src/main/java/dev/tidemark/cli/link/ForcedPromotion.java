@@ -4,6 +4,7 @@ import static dev.tidemark.server.link.Calls.await;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.cli.common.Polling;
 import dev.tidemark.link.MirrorStatus;
 import dev.tidemark.monitor.ReplicaStatus;
 import dev.tidemark.protocol.TopicLink;

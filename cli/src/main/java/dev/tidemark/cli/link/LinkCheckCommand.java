@@ -5,6 +5,7 @@ import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.DurationConverter;
 import dev.tidemark.cli.common.FailureText;
 import dev.tidemark.cli.common.OutputOptions;
+import dev.tidemark.cli.common.Polling;
 import dev.tidemark.cli.common.TextTable;
 import dev.tidemark.link.SyncStatus;
 import dev.tidemark.metadata.LinkConfig;
@@ -64,7 +65,7 @@ final class LinkCheckCommand extends AdminCommand {
   /**
    * The component names are JSON fields, and a number is null if it is unknown.
    *
-   * @param bytes of one replica of each partition, without tiered storage
+   * @param bytes of one replica of each partition, with its history in tiered storage
    * @param bytesPerSecond the rate of all brokers that {@code copySeconds} assumes
    * @param problems what prevents a planned promotion
    */
@@ -127,7 +128,7 @@ final class LinkCheckCommand extends AdminCommand {
       checkSchemas(other);
     }
     var offsets = other.offsets().read(other.offsets().groups(link.groups()), topics, false);
-    Long bytes = size(other, partitions);
+    Long bytes = size(local, other, plan.originals());
     long brokers = local.calls().brokers().stream().filter(one -> !one.isFenced()).count();
     boolean hasRate = link.bytesPerSecond() > 0 && link.bytesPerSecond() < Long.MAX_VALUE;
     double rate =
@@ -192,7 +193,7 @@ final class LinkCheckCommand extends AdminCommand {
     }
   }
 
-  private @Nullable Long size(Site other, List<TopicPartition> partitions)
+  private @Nullable Long size(Site local, Site other, List<TopicFacts> originals)
       throws InterruptedException {
     Map<TopicPartition, Long> sizes = new HashMap<>();
     try {
@@ -207,11 +208,30 @@ final class LinkCheckCommand extends AdminCommand {
           dir.replicaInfos().forEach((key, replica) -> sizes.merge(key, replica.size(), Math::max));
         }
       }
+      addHistory(sizes, local, other, originals.stream().filter(TieredHistory::isTiered).toList());
     } catch (IOException e) {
       notes.add(FailureText.of(e));
       return null;
     }
-    return partitions.stream().mapToLong(key -> sizes.getOrDefault(key, 0L)).sum();
+    return TopicFacts.partitionsOf(originals).stream()
+        .mapToLong(key -> sizes.getOrDefault(key, 0L))
+        .sum();
+  }
+
+  private void addHistory(
+      Map<TopicPartition, Long> sizes, Site local, Site other, List<TopicFacts> tiered)
+      throws IOException, InterruptedException {
+    if (tiered.isEmpty()) {
+      return;
+    }
+    TieredHistory.addTo(sizes, other, tiered);
+    Map<String, TopicFacts> tieredMirrors = local.topics(Site.namesOf(tiered));
+    tieredMirrors.values().removeIf(mirror -> !TieredHistory.isTiered(mirror));
+    List<TopicFacts> untiered =
+        tiered.stream().filter(one -> !tieredMirrors.containsKey(one.name())).toList();
+    if (!untiered.isEmpty()) {
+      notes.add(TieredHistory.note(local, untiered, sizes));
+    }
   }
 
   private static void print(Report report) {

@@ -4,6 +4,7 @@ import dev.tidemark.cli.common.AdminCommand;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.DurationConverter;
 import dev.tidemark.cli.common.OutputOptions;
+import dev.tidemark.cli.common.Polling;
 import dev.tidemark.cli.common.TextTable;
 import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.server.diagnosis.Phrases;

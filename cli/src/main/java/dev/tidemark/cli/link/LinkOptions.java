@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.DurationConverter;
 import dev.tidemark.cli.common.FailureText;
+import dev.tidemark.cli.common.Polling;
 import dev.tidemark.cli.common.SizeConverter;
 import dev.tidemark.cli.common.TextTable;
 import dev.tidemark.metadata.LinkConfig;

@@ -1,6 +1,7 @@
 package dev.tidemark.cli.link;
 
 import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.cli.common.Polling;
 import dev.tidemark.link.OffsetSync;
 import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.server.link.OffsetChanges;

@@ -2,6 +2,7 @@ package dev.tidemark.cli.link;
 
 import static dev.tidemark.server.link.Calls.await;
 
+import dev.tidemark.cli.common.Polling;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -5,6 +5,7 @@ import static dev.tidemark.server.link.GroupOffsets.groupsOf;
 import static dev.tidemark.server.link.GroupOffsets.offsetOf;
 
 import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.cli.common.Polling;
 import dev.tidemark.cli.common.TextTable;
 import dev.tidemark.link.OffsetSync;
 import dev.tidemark.metadata.LinkConfig;

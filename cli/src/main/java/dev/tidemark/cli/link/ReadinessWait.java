@@ -1,6 +1,7 @@
 package dev.tidemark.cli.link;
 
 import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.cli.common.Polling;
 import dev.tidemark.link.MirrorPosition;
 import dev.tidemark.link.MirrorProblem;
 import dev.tidemark.link.MirrorStatus;

@@ -2,6 +2,7 @@ package dev.tidemark.cli.link;
 
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.FailureText;
+import dev.tidemark.cli.common.Polling;
 import dev.tidemark.link.MirrorPosition;
 import dev.tidemark.link.MirrorStatus;
 import dev.tidemark.metadata.LinkConfig;

@@ -3,6 +3,7 @@ package dev.tidemark.cli.link;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.cli.common.Polling;
 import dev.tidemark.cli.common.TextTable;
 import dev.tidemark.link.OffsetSync;
 import dev.tidemark.metadata.CommitConfig;
@@ -227,7 +228,7 @@ final class ReverseCommand extends TopicsCommand {
         .leaders()
         .forEach(
             (key, own) -> {
-              if (own.logStartOffset()
+              if (own.clientStartOffset()
                   >= Math.min(own.logEndOffset(), copies.getOrDefault(key, 0L))) {
                 copies.remove(key);
               }

@@ -3,6 +3,7 @@ package dev.tidemark.cli.link;
 import static dev.tidemark.server.link.Calls.await;
 
 import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.cli.common.Polling;
 import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.server.link.TopicFacts;
 import dev.tidemark.server.survey.ClusterCalls;

@@ -141,6 +141,26 @@ final class RecoveryReport {
                     "tidemark server --config FILE --join %s --replace %d"
                         .formatted(joinAddress(), id))
             .toList());
+    if (hasTieredTopics()) {
+      printStep(
+          "Let this cluster upload to the bucket of tiered storage again:",
+          List.of("tidemark remote claim"));
+    }
+  }
+
+  private boolean hasTieredTopics() {
+    return image.topics().topicsByName().keySet().stream()
+        .map(
+            name ->
+                image
+                    .configs()
+                    .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, name)))
+        .anyMatch(
+            configs ->
+                Boolean.parseBoolean(
+                    configs
+                        .getOrDefault(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG, "")
+                        .strip()));
   }
 
   private String joinAddress() {

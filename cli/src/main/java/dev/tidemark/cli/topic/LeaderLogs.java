@@ -3,7 +3,12 @@ package dev.tidemark.cli.topic;
 import dev.tidemark.cli.cluster.Offsets;
 import dev.tidemark.cli.common.AdminCommand;
 import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.monitor.ReplicaStatus;
+import dev.tidemark.server.link.LeaderReports;
+import dev.tidemark.server.survey.ClusterCalls;
+import java.io.IOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
@@ -25,6 +30,8 @@ final class LeaderLogs {
   private final Offsets ends;
   private final Map<TopicPartition, Long> sizes = new HashMap<>();
 
+  private final Map<TopicPartition, ReplicaStatus> tieredLeaders = new HashMap<>();
+
   /** Queries the partitions that have these leaders. */
   LeaderLogs(Admin admin, Map<TopicPartition, Integer> leaders) throws InterruptedException {
     this.leaders = leaders;
@@ -41,6 +48,15 @@ final class LeaderLogs {
     }
   }
 
+  /** Also asks where the records of these partitions are. That needs Describe on the cluster. */
+  void queryTiers(ClusterCalls calls, List<TopicPartition> tiered) {
+    try {
+      tieredLeaders.putAll(LeaderReports.fetch(calls, tiered).leaders());
+    } catch (IOException e) {
+      // These figures stay unknown.
+    }
+  }
+
   private void add(Integer broker, LogDirDescription dir) {
     dir.replicaInfos()
         .forEach(
@@ -51,11 +67,22 @@ final class LeaderLogs {
             });
   }
 
-  /** The figures of one partition; {@code endOffset} is the high watermark. */
-  record Figures(@Nullable Long startOffset, @Nullable Long endOffset, @Nullable Long sizeBytes) {}
+  /**
+   * The figures of one partition; {@code endOffset} is the high watermark, and {@code sizeBytes} is
+   * local.
+   */
+  record Figures(
+      @Nullable Long startOffset,
+      @Nullable Long endOffset,
+      @Nullable Long sizeBytes,
+      @Nullable ReplicaStatus tiered) {}
 
   Figures of(TopicPartition partition) throws InterruptedException {
-    return new Figures(offset(starts, partition), offset(ends, partition), sizes.get(partition));
+    return new Figures(
+        offset(starts, partition),
+        offset(ends, partition),
+        sizes.get(partition),
+        tieredLeaders.get(partition));
   }
 
   private static @Nullable Long offset(Offsets offsets, TopicPartition partition)

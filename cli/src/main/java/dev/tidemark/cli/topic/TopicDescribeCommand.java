@@ -7,7 +7,9 @@ import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.OutputOptions;
 import dev.tidemark.cli.topic.LeaderLogs.Figures;
 import dev.tidemark.metadata.CommitConfig;
+import dev.tidemark.monitor.ReplicaStatus;
 import dev.tidemark.server.survey.HiddenTopics;
+import dev.tidemark.tier.RemoteStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,6 +24,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -67,7 +70,7 @@ final class TopicDescribeCommand extends AdminCommand {
         topics.put(topic, visibleConfigs(admin, topic.name()));
       }
     }
-    queryLeaders(admin, topics.keySet());
+    queryLeaders(admin, topics);
     boolean isPartial = name == null && Topics.areSomeHidden(bootstrap.calls());
     List<Object> documents = new ArrayList<>();
     topics.forEach((topic, configs) -> documents.add(document(topic, configs)));
@@ -108,16 +111,27 @@ final class TopicDescribeCommand extends AdminCommand {
     }
   }
 
-  private void queryLeaders(Admin admin, Set<TopicDescription> topics) throws InterruptedException {
+  private void queryLeaders(Admin admin, Map<TopicDescription, Map<String, String>> topics)
+      throws CommandException, InterruptedException {
+    List<TopicPartition> tiered = new ArrayList<>();
     Map<TopicPartition, Integer> leaders = new HashMap<>();
-    for (TopicDescription topic : topics) {
+    for (TopicDescription topic : topics.keySet()) {
       for (TopicPartitionInfo one : selected(topic)) {
         if (one.leader() != null) {
           leaders.put(new TopicPartition(topic.name(), one.partition()), one.leader().id());
+          if (Boolean.parseBoolean(
+              topics
+                  .getOrDefault(topic, Map.of())
+                  .get(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG))) {
+            tiered.add(new TopicPartition(topic.name(), one.partition()));
+          }
         }
       }
     }
     LeaderLogs logs = new LeaderLogs(admin, leaders);
+    if (!tiered.isEmpty()) {
+      logs.queryTiers(bootstrap.calls(), tiered);
+    }
     for (TopicPartition partition : leaders.keySet()) {
       figures.put(partition, logs.of(partition));
     }
@@ -125,7 +139,8 @@ final class TopicDescribeCommand extends AdminCommand {
 
   private Figures figuresOf(TopicDescription topic, TopicPartitionInfo partition) {
     return figures.getOrDefault(
-        new TopicPartition(topic.name(), partition.partition()), new Figures(null, null, null));
+        new TopicPartition(topic.name(), partition.partition()),
+        new Figures(null, null, null, null));
   }
 
   private List<TopicPartitionInfo> selected(TopicDescription topic) {
@@ -162,6 +177,13 @@ final class TopicDescribeCommand extends AdminCommand {
     document.put("startOffset", log.startOffset());
     document.put("endOffset", log.endOffset());
     document.put("sizeBytes", log.sizeBytes());
+    ReplicaStatus leader = log.tiered();
+    if (leader != null && leader.remote() != null) {
+      document.put("localStartOffset", leader.logStartOffset());
+      document.put("remoteBytes", leader.remote().remoteBytes());
+      document.put("uploadLagBytes", leader.remote().lagBytes());
+      document.put("uploadOverdueMs", leader.remote().overdueMs());
+    }
     return document;
   }
 
@@ -182,7 +204,7 @@ final class TopicDescribeCommand extends AdminCommand {
     for (TopicPartitionInfo partition : selected(topic)) {
       Figures log = figuresOf(topic, partition);
       System.out.printf(
-          "  %d  leader %s  replicas %s  in sync %s%s  offsets %s  bytes %s%n",
+          "  %d  leader %s  replicas %s  in sync %s%s  offsets %s  bytes %s%s%n",
           partition.partition(),
           partition.leader() == null ? "none" : partition.leader().idString(),
           ids(partition.replicas()),
@@ -191,8 +213,18 @@ final class TopicDescribeCommand extends AdminCommand {
           log.startOffset() == null || log.endOffset() == null
               ? "unknown"
               : log.startOffset() + " to " + log.endOffset(),
-          log.sizeBytes() == null ? "unknown" : log.sizeBytes());
+          log.sizeBytes() == null ? "unknown" : log.sizeBytes(),
+          tiers(log.tiered()));
     }
+  }
+
+  /** Continues the local size. */
+  private static String tiers(@Nullable ReplicaStatus leader) {
+    RemoteStatus remote = leader == null ? null : leader.remote();
+    return leader == null || remote == null
+        ? ""
+        : " local, %d remote, %d to upload  local from offset %d"
+            .formatted(remote.remoteBytes(), remote.lagBytes(), leader.logStartOffset());
   }
 
   /** The admin client has null for a broker without DescribeTopicPartitions. */

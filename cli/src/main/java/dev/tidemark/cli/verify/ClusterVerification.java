@@ -127,7 +127,8 @@ public final class ClusterVerification {
     Map<Integer, ReplicaStatus> all = replicas.getOrDefault(partition, Map.of());
     int leaderId = Objects.requireNonNull(survey.partitions().get(partition)).leader();
     ReplicaStatus leader = all.get(leaderId);
-    if (leader == null || leader.mirror() != null) {
+    // The replicas of a tiered topic may each start anywhere in what the bucket has.
+    if (leader == null || leader.mirror() != null || leader.remote() != null) {
       return;
     }
     try {

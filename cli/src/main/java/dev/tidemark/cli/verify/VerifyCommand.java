@@ -10,6 +10,7 @@ import dev.tidemark.cli.common.SizeConverter;
 import dev.tidemark.cli.common.TextTable;
 import dev.tidemark.cli.common.WaitNotice;
 import dev.tidemark.cli.verify.PartitionVerdict.Status;
+import dev.tidemark.monitor.RemoteUsage;
 import dev.tidemark.repair.compare.ReplicaDifference;
 import dev.tidemark.server.diagnosis.Phrases;
 import dev.tidemark.server.survey.ClusterCalls;
@@ -39,13 +40,17 @@ import picocli.CommandLine.Parameters;
 public final class VerifyCommand implements Callable<Integer> {
   /**
    * The command's output. {@code repaired} lists the replicas that differed within the last day and
-   * now match again.
+   * now match again. {@code unchecked} lists the history that only the bucket has.
    */
   record Report(
       boolean ok,
       long bytesRead,
       List<PartitionVerdict> partitions,
-      List<ReplicaDifference> repaired) {}
+      List<ReplicaDifference> repaired,
+      List<History> unchecked) {}
+
+  /** {@code endOffset} is exclusive. */
+  record History(String topic, int partition, long startOffset, long endOffset) {}
 
   @Mixin BootstrapOptions bootstrap = new BootstrapOptions();
   @Mixin OutputOptions output = new OutputOptions();
@@ -98,6 +103,19 @@ public final class VerifyCommand implements Callable<Integer> {
             survey.differences().stream()
                 .filter(one -> one.state() == ReplicaDifference.State.REPAIRED)
                 .filter(one -> selected.contains(new TopicPartition(one.topic(), one.partition())))
+                .toList(),
+            RemoteUsage.leadersIn(survey.snapshots()).stream()
+                .filter(
+                    one ->
+                        one.clientStartOffset() < one.logStartOffset()
+                            && selected.contains(one.topicPartition()))
+                .map(
+                    one ->
+                        new History(
+                            one.topic(),
+                            one.partition(),
+                            one.clientStartOffset(),
+                            one.logStartOffset()))
                 .toList());
     output.print(report, () -> printText(report));
     Set<String> denied = verification.deniedTopics();
@@ -164,6 +182,20 @@ public final class VerifyCommand implements Callable<Integer> {
         empty,
         report.partitions().stream().filter(one -> one.status() != Status.OK).count(),
         Phrases.megabytes((double) report.bytesRead()));
+    if (!report.unchecked().isEmpty()) {
+      System.out.printf(
+          "Not checked: the history that only the bucket has, in %s. A broker checks it whenever it is read, as by a first backup or 'tidemark consume --from-beginning'.%n",
+          Phrases.firstAndCount(
+              report.unchecked().stream()
+                  .map(
+                      one ->
+                          "%s-%d (offsets %s)"
+                              .formatted(
+                                  one.topic(),
+                                  one.partition(),
+                                  offsets(one.startOffset(), one.endOffset())))
+                  .toList()));
+    }
     Set<Status> found =
         report.partitions().stream().map(PartitionVerdict::status).collect(Collectors.toSet());
     if (found.contains(Status.INCOMPLETE)) {

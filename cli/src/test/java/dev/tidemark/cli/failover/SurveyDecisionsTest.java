@@ -49,6 +49,7 @@ class SurveyDecisionsTest {
             false,
             null,
             log,
+            null,
             null);
     var summary =
         new LeaderSummary(
@@ -80,7 +81,8 @@ class SurveyDecisionsTest {
                 List.of(),
                 null,
                 null,
-                List.of())));
+                List.of(),
+                null)));
   }
 
   private Survey survey(int leader, List<Integer> isr) {

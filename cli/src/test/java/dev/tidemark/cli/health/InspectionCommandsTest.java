@@ -160,6 +160,7 @@ class InspectionCommandsTest {
                 false,
                 leader,
                 null,
+                null,
                 null)));
     report(
         "summary",

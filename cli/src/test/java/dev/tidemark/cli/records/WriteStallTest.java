@@ -17,7 +17,8 @@ class WriteStallTest {
   private static ReplicaStatus stalledFor(long ms) {
     var followers = List.of(follower(2, true, 9), follower(3, true, 5), follower(4, false, 0));
     var leader = new LeaderStatus(List.of(1, 2, 3), 4, false, Throughput.ZERO, 0, ms, followers);
-    return new ReplicaStatus("orders", 0, 1, 0, 0, 5, 5, 9, 900, 0, false, leader, null, null);
+    return new ReplicaStatus(
+        "orders", 0, 1, 0, 0, 5, 5, 9, 900, 0, false, leader, null, null, null);
   }
 
   @Test

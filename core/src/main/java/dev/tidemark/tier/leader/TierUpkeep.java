@@ -255,7 +255,9 @@ public final class TierUpkeep implements Tiers.Upkeep, MetadataListener {
         0,
         0,
         tiers.badObjects().of(replica.log().id(), mark),
-        null);
+        null,
+        tiers.badObjects().endOffsetOf(replica.log().id(), mark),
+        false);
   }
 
   @Override

@@ -86,8 +86,7 @@ final class TieredLeader {
   /** Returns false if the mark is known to fit the bucket and the log. */
   private boolean adopt(TierMark mark, Ownership.Proof proof) {
     long localStart = log.logStartOffset();
-    boolean isBehind = mark.isEmpty() && mark.endOffset() < localStart;
-    if (!isBehind && (mark.isEmpty() || mark.owner() == proof.hash())) {
+    if (fits(mark, proof)) {
       refusal = null;
       return false;
     }
@@ -108,6 +107,15 @@ final class TieredLeader {
                     }));
     isAdopting = true;
     return true;
+  }
+
+  private boolean fits(TierMark mark, Ownership.Proof proof) {
+    return mark.isEmpty() ? mark.endOffset() >= log.logStartOffset() : mark.owner() == proof.hash();
+  }
+
+  private boolean isOutdated(TierMark mark) {
+    Ownership.Proof proof = context.ownership().proof();
+    return mark.isActive() && (proof == null || !fits(mark, proof));
   }
 
   private void onListed(TierMark base, Ownership.Proof proof, Adoption adoption) {
@@ -148,7 +156,9 @@ final class TieredLeader {
         lagBytes,
         uploader.overdueMs(),
         problem,
-        claimLoss);
+        claimLoss,
+        refusal == null ? context.tiers().badObjects().endOffsetOf(log.id(), mark) : -1,
+        isOutdated(mark));
   }
 
   private @Nullable String gapIn(TierMark mark) {

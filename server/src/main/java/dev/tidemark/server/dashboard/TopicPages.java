@@ -127,7 +127,11 @@ record TopicPages(ClusterLayout layout, BrokerCalls calls, Viewer viewer) {
             ? "The latest record of each key is kept "
             : "Records are kept ")
         + (deletes && ms >= 0 ? "for " + age(ms) : "without a time limit")
-        + (deletes && bytes >= 0 ? ", up to " + bytes + " bytes per partition." : ".");
+        + (deletes && bytes >= 0 ? ", up to " + bytes + " bytes per partition." : ".")
+        + (Boolean.parseBoolean(
+                layout.configOf(topic, TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG))
+            ? " Older records are only in the bucket."
+            : "");
   }
 
   static String age(long ms) {

@@ -24,6 +24,10 @@ final class DiskChecks {
   /** A topic with less of the volume is not worth its records. */
   private static final double MIN_TOPIC_SHARE = 0.01;
 
+  /** Lowering the total retention would delete history, and free little on the disk. */
+  private static final String HOW_TO_SHRINK_TIERED =
+      "Or lower its local.retention.bytes (per partition) or local.retention.ms. Only uploaded records leave the disk; see 'tidemark remote status'.";
+
   private DiskChecks() {}
 
   static void run(
@@ -109,6 +113,7 @@ final class DiskChecks {
       return finding(severity, "disk-full", id, state, remedy);
     }
     String size = Phrases.megabytes((double) bytes(largest));
+    boolean isTiered = survey.isTiered(largest.name());
     return finding(
             severity,
             "disk-full",
@@ -116,8 +121,11 @@ final class DiskChecks {
             "%s The largest topic, %s, takes %s.".formatted(state, largest.name(), size),
             remedy
                 + " "
-                + howToShrink(
-                    largest, survey.topicConfigs().getOrDefault(largest.name(), Map.of())))
+                + (isTiered
+                    ? HOW_TO_SHRINK_TIERED
+                    : howToShrink(
+                        largest, survey.topicConfigs().getOrDefault(largest.name(), Map.of()))))
+        .causedBy(isTiered ? List.of(new Fault.Bucket()) : List.of())
         .naming(largest.name(), "%s The largest topic takes %s.".formatted(state, size));
   }
 

@@ -82,6 +82,7 @@ public final class Doctor {
     TopicChecks.checkIsrs(survey, found);
     TopicChecks.checkRestores(survey, found);
     LinkChecks.run(survey, found);
+    RemoteChecks.run(survey, found);
     survey.snapshots().forEach(snapshot -> HealingChecks.run(snapshot, found));
     Optional<LastBackup> backup = BackupChecks.lastBackup(survey);
     backup.ifPresent(last -> BackupChecks.run(last, found));

@@ -26,6 +26,9 @@ sealed interface Fault {
   /** An internal topic has fewer replicas than the users' topics need. */
   record FewReplicas(String topic) implements Fault {}
 
+  /** The brokers cannot upload to the bucket of tiered storage. */
+  record Bucket() implements Fault {}
+
   /** One check fails for several subjects, on account of one broker or, with -1, of none. */
   record Repeated(String check, int broker) implements Fault {}
 

@@ -27,6 +27,7 @@ final class JmxNames {
       kafka.server BrokerTopicMetrics MessagesInPerSec BytesInPerSec BytesOutPerSec
       kafka.server BrokerTopicMetrics TotalProduceRequestsPerSec TotalFetchRequestsPerSec
       kafka.server BrokerTopicMetrics FailedProduceRequestsPerSec FailedFetchRequestsPerSec
+      kafka.server BrokerTopicMetrics RemoteLogSizeBytes RemoteCopyLagBytes
       kafka.server KafkaRequestHandlerPool RequestHandlerAvgIdlePercent
       kafka.server KafkaServer BrokerState linux-disk-read-bytes linux-disk-write-bytes
       kafka.server ReplicaManager LeaderCount PartitionCount OfflineReplicaCount UnderReplicatedPartitions

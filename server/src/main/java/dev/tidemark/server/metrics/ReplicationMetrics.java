@@ -3,11 +3,14 @@ package dev.tidemark.server.metrics;
 import dev.tidemark.group.GroupStatus;
 import dev.tidemark.link.MirrorStatus;
 import dev.tidemark.link.SyncStatus;
+import dev.tidemark.monitor.RemoteUsage;
 import dev.tidemark.monitor.ReplicaStatus;
 import dev.tidemark.monitor.ReplicationSnapshot;
 import dev.tidemark.quorum.QuorumMetrics;
 import dev.tidemark.replica.stats.FollowerStatus;
 import dev.tidemark.replica.stats.LeaderStatus;
+import dev.tidemark.tier.BucketStatus;
+import dev.tidemark.tier.RemoteStatus;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -46,6 +49,11 @@ public final class ReplicationMetrics {
             replica.highWatermark() - replica.lastStableOffset());
         addLeader(scrape, labels, replica.leader());
       }
+      RemoteStatus remote = replica.remote();
+      if (remote != null) {
+        scrape.gauge("tidemark_partition_local_start_offset", labels, replica.logStartOffset());
+        scrape.gauge("tidemark_remote_unreadable", labels, remote.hasUnreadableObject() ? 1 : 0);
+      }
       if (replica.mirror() != null) {
         addMirror(scrape, labels, replica.highWatermark(), replica.mirror());
       }
@@ -60,6 +68,30 @@ public final class ReplicationMetrics {
     }
     if (!snapshot.groups().isEmpty()) {
       addGroups(scrape, snapshot);
+    }
+    addTiering(scrape, snapshot);
+  }
+
+  /** As in Kafka, a broker reports each topic's totals over the partitions that it leads. */
+  private static void addTiering(Scrape scrape, ReplicationSnapshot snapshot) {
+    RemoteUsage.byTopic(List.of(snapshot))
+        .forEach(
+            (topic, usage) -> {
+              Labels labels = Labels.of("topic", topic);
+              scrape.gauge(
+                  "kafka_server_brokertopicmetrics_remotelogsizebytes",
+                  labels,
+                  usage.remoteBytes());
+              scrape.gauge(
+                  "kafka_server_brokertopicmetrics_remotecopylagbytes", labels, usage.lagBytes());
+              scrape.gauge(
+                  "tidemark_remote_upload_overdue_seconds",
+                  labels,
+                  usage.overdueMs() / MS_PER_SECOND);
+            });
+    BucketStatus bucket = snapshot.bucket();
+    if (bucket != null && bucket.state() != BucketStatus.State.UNUSED) {
+      scrape.gauge("tidemark_remote_store_state", Labels.of("state", bucket.state().word()), 1);
     }
   }
 

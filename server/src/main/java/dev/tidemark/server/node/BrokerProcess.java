@@ -310,7 +310,7 @@ public final class BrokerProcess {
     }
     started.start(endpoints, sockets.advertisedControllers(), startOutcome);
     boolean isBroker = config.cluster().isBroker();
-    monitoring.use(new NodeScraper(started, isBroker, List.of(), control, sockets));
+    monitoring.use(new NodeScraper(started, isBroker, List.of(), control, sockets, stores));
     if (embedding.equals(Embedding.NONE)) {
       monitoring.startJmxIfEnabled();
     }
@@ -342,7 +342,7 @@ public final class BrokerProcess {
     sockets.acceptClients(started.shardCount());
     monitoring.use(
         new NodeScraper(
-            started, isBroker, data.subList(0, started.shardCount()), control, sockets));
+            started, isBroker, data.subList(0, started.shardCount()), control, sockets, stores));
     if (http != null) {
       http.onServing(started);
     }

@@ -10,6 +10,7 @@ import dev.tidemark.quorum.QuorumMetrics;
 import dev.tidemark.server.metrics.ReplicationMetrics;
 import dev.tidemark.server.metrics.Scrape;
 import dev.tidemark.server.net.NettyShard;
+import dev.tidemark.server.s3.S3Stores;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +26,8 @@ record NodeScraper(
     boolean isBroker,
     List<NettyShard> data,
     NettyShard control,
-    NodeNetwork network) {
+    NodeNetwork network,
+    S3Stores stores) {
   private static final long TIMEOUT_MS = 5_000;
 
   /**
@@ -99,6 +101,11 @@ record NodeScraper(
       collectShard(data.size() == 1 ? scrape : totals, i);
     }
     totals.visit(scrape);
+    stores
+        .requestCounts()
+        .forEach(
+            (kind, count) ->
+                scrape.counter("tidemark_remote_requests_total", List.of("kind", kind), count));
     network.listeners().forEach(listener -> listener.visit(scrape));
     CompletableFuture<ReplicationSnapshot> snapshot = new CompletableFuture<>();
     data.get(0)

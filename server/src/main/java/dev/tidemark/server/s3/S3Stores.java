@@ -5,6 +5,7 @@ import dev.tidemark.env.ObjectStores;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -80,6 +81,20 @@ public final class S3Stores implements ObjectStores, AutoCloseable {
         S3Location.parse(location.url(), settings.caller()),
         server.config(env, RETRY_TIMEOUT),
         env);
+  }
+
+  /** The requests to all locations so far, by their kind. Empty until a store is open. */
+  public Map<String, Long> requestCounts() {
+    Map<String, Long> counts = new TreeMap<>();
+    for (CompletableFuture<ObjectStore> attempt : stores.values()) {
+      if (attempt.isDone() && !attempt.isCompletedExceptionally()) {
+        attempt
+            .join()
+            .requestCounts()
+            .forEach((kind, count) -> counts.merge(kind, count, Long::sum));
+      }
+    }
+    return counts;
   }
 
   /** Does not wait for requests that are running. */

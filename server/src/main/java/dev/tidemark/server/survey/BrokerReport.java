@@ -3,6 +3,7 @@ package dev.tidemark.server.survey;
 import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.metadata.BackupKeys;
 import dev.tidemark.metadata.CordonedBrokers;
+import dev.tidemark.metadata.RemoteKeys;
 import dev.tidemark.monitor.ReplicationSnapshot;
 import dev.tidemark.monitor.SnapshotQuery;
 import dev.tidemark.protocol.field.PrivateField;
@@ -48,6 +49,7 @@ public record BrokerReport(
           CordonedBrokers.KEY,
           BackupKeys.TIMESTAMP,
           BackupKeys.MAX_AGE,
+          RemoteKeys.URL,
           SupportedConfigs.TIDEMARK_SINGLE_MACHINE.name(),
           "leader.replication.throttled.rate",
           "follower.replication.throttled.rate");

@@ -86,7 +86,7 @@ public record LinkState(
         Partition partition = partition(link, topic, key, leader);
         partitions.add(partition);
         if (leader != null && partition.lagOffsets != null) {
-          held += leader.highWatermark() - leader.logStartOffset();
+          held += leader.highWatermark() - leader.clientStartOffset();
           lag += partition.lagOffsets;
         }
       }

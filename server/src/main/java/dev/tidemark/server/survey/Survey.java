@@ -99,6 +99,7 @@ public record Survey(
             "retention.ms",
             "retention.bytes",
             "delete.retention.ms",
+            "remote.storage.enable",
             RestoreField.CONFIG));
     var configs =
         calls.configs(
@@ -170,6 +171,15 @@ public record Survey(
   /** Returns the contract-related configs of a surveyed topic. */
   public TopicRules rules(String topic) {
     return TopicRules.of(requireNonNull(topicConfigs.get(topic)));
+  }
+
+  /** Returns whether a topic keeps its history in the bucket. */
+  public boolean isTiered(String topic) {
+    return Boolean.parseBoolean(
+        topicConfigs
+            .getOrDefault(topic, Map.of())
+            .getOrDefault("remote.storage.enable", "")
+            .strip());
   }
 
   /** Returns the snapshots of the brokers that have one. */

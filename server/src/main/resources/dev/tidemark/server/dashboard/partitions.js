@@ -8,6 +8,7 @@ import { pager } from "./widgets.js";
 /** A log of up to this many offsets is drawn with one cell for each. */
 const MAX_CELLS = 48;
 const MIN_CELLS = 8;
+const UPLOAD_OVERDUE_MS = 300_000;
 const STALLED_MS = 2000;
 /** A follower of a busy partition is always a little behind. The brokers call it lagging above this. */
 const LAGGING_MS = 1000;
@@ -59,7 +60,26 @@ function article(partition, state) {
         controllable && controls(partition, broker),
       ),
     );
-  return set(h("article.partition", heading, ...rows), { "data-key": name });
+  return set(h("article.partition", heading, tiers(replicas[facts.leader]), ...rows), { "data-key": name });
+}
+
+/** Where the records of a tiered partition are. @param {Replica | undefined} leader */
+function tiers(leader) {
+  if (!leader?.remote) return null;
+  const { remoteBytes, lagBytes, overdueMs, problem } = leader.remote;
+  return h(
+    "div.actions",
+    h("small", `${bytes(leader.sizeBytes)} local · ${bytes(remoteBytes)} in the bucket · ${bytes(lagBytes)} to upload`),
+    overdueMs >= UPLOAD_OVERDUE_MS && badge(`Upload overdue ${Math.round(overdueMs / 60_000)} min`, "warn"),
+    problem && h("small.warn", problem),
+  );
+}
+
+/** The bar shows only the local log. @param {Replica} replica */
+function start({ logStartOffset, remote }) {
+  return remote
+    ? `start ${number(remote.startOffset)} · local ${number(logStartOffset)}`
+    : `start ${number(logStartOffset)}`;
 }
 
 /** @param {Partition} partition @param {string} acks */
@@ -83,7 +103,7 @@ function log({ facts, replicas }, broker) {
   const own = replicas[broker];
   const seen = replicas[facts.leader]?.leader?.followers.find((follower) => follower.brokerId === broker);
   const offsets = own
-    ? `start ${number(own.logStartOffset)} · HW ${number(own.highWatermark)} · LEO ${number(own.logEndOffset)}`
+    ? `${start(own)} · HW ${number(own.highWatermark)} · LEO ${number(own.logEndOffset)}`
     : "No report";
   const lag =
     seen &&
@@ -102,20 +122,20 @@ function log({ facts, replicas }, broker) {
 
 /** @param {Replica} replica @param {Replica[]} all */
 function bar({ logStartOffset, highWatermark, logEndOffset }, all) {
-  const start = Math.min(...all.map((one) => one.logStartOffset));
-  const span = Math.max(MIN_CELLS, ...all.map((one) => one.logEndOffset - start));
+  const first = Math.min(...all.map((one) => one.logStartOffset));
+  const span = Math.max(MIN_CELLS, ...all.map((one) => one.logEndOffset - first));
   /** @param {number} offsets */
   const percent = (offsets) => `${(100 * offsets) / span}%`;
   /** @param {string} kind @param {number} from @param {number} to */
   const range = (kind, from, to) =>
     set(h(`i.${kind}`), {
-      style: `left:${percent(from - start)};width:${percent(to - from)};min-width:${to > from ? 3 : 0}px`,
+      style: `left:${percent(from - first)};width:${percent(to - from)};min-width:${to > from ? 3 : 0}px`,
     });
   return h(
     "div.bar",
     range("committed", logStartOffset, highWatermark),
     range("uncommitted", highWatermark, logEndOffset),
-    set(h("i.watermark"), { style: `left:${percent(highWatermark - start)}` }),
+    set(h("i.watermark"), { style: `left:${percent(highWatermark - first)}` }),
     span <= MAX_CELLS && set(h("i.cells"), { style: `background-size:${percent(1)}` }),
   );
 }

@@ -62,6 +62,10 @@ interface Replica {
   logStartOffset: number;
   highWatermark: number;
   logEndOffset: number;
+  sizeBytes: number;
+  remote:
+    | (Record<"startOffset" | "remoteBytes" | "lagBytes" | "overdueMs", number> & { problem: string | null })
+    | null;
   held: boolean;
   leader: { underMinIsr: boolean; stalledMs: number; followers: (Lag & { logEndOffset: number })[] } | null;
 }

@@ -65,7 +65,8 @@ class DiskAndClockChecksTest {
             List.of(trend),
             null,
             null,
-            overdue);
+            overdue,
+            null);
     Survey survey =
         new Survey(
             true,

@@ -112,7 +112,7 @@ class DoctorTest {
     List<Observation> found = new ArrayList<>();
     for (String topic : List.of("orders", "payments")) {
       ReplicationChecks.checkLeader(
-          new ReplicaStatus(topic, 0, 1, 0, 0, 5, 5, 9, 900, 0, false, leader, null, null),
+          new ReplicaStatus(topic, 0, 1, 0, 0, 5, 5, 9, 900, 0, false, leader, null, null, null),
           leader,
           follower -> false,
           found);

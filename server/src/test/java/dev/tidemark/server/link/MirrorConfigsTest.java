@@ -40,6 +40,14 @@ class MirrorConfigsTest {
   }
 
   @Test
+  void tieringIsListedAndNotCopied() {
+    var original = topic(1, Map.of("remote.storage.enable", "true", "local.retention.ms", "5"));
+
+    assertThat(MirrorConfigs.copied(original, null)).isEmpty();
+    assertThat(MirrorConfigs.leftBehind(original, null)).hasSize(2);
+  }
+
+  @Test
   void theMessageFormatIsNeitherCopiedNorListed() {
     var original = topic(1, Map.of("message.format.version", "0.11.0"));
     assertThat(MirrorConfigs.copied(original, null)).isEmpty();

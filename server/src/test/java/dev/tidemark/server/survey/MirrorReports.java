@@ -21,7 +21,8 @@ public final class MirrorReports {
   /** The leader of partition 0. Its log starts at offset 0. */
   public static ReplicaStatus leader(String topic, long end, @Nullable MirrorStatus mirror) {
     var leader = new LeaderStatus(List.of(1), 1, false, Throughput.ZERO, 0, 0, List.of());
-    return new ReplicaStatus(topic, 0, 1, 0, 0, end, end, end, 0, 0, false, leader, null, mirror);
+    return new ReplicaStatus(
+        topic, 0, 1, 0, 0, end, end, end, 0, 0, false, leader, null, mirror, null);
   }
 
   public static MirrorStatus copying(long sourceEnd, long lagMs) {
@@ -51,6 +52,7 @@ public final class MirrorReports {
         List.of(),
         null,
         null,
-        List.of());
+        List.of(),
+        null);
   }
 }

@@ -1,8 +1,5 @@
-package dev.tidemark.cli.link;
+package dev.tidemark.cli.common;
 
-import dev.tidemark.cli.common.CommandException;
-import dev.tidemark.cli.common.FailureText;
-import dev.tidemark.cli.common.RetryTimer;
 import dev.tidemark.server.diagnosis.Phrases;
 import dev.tidemark.server.link.LeaderReports;
 import java.io.IOException;
@@ -11,7 +8,7 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.jspecify.annotations.Nullable;
 
 /** Repeats checks until one deadline. */
-final class Polling {
+public final class Polling {
   private static final long INTERVAL_MS = 100;
   private static final long MAX_INTERVAL_MS = 2_000;
 
@@ -19,23 +16,23 @@ final class Polling {
   private long deadlineMs;
 
   /** A condition. */
-  interface Check {
+  public interface Check {
     /** Returns what is still missing, or null if the condition holds. */
     @Nullable String missing() throws CommandException, IOException, InterruptedException;
   }
 
-  Polling(Duration timeout) {
+  public Polling(Duration timeout) {
     this.timeout = timeout;
     this.deadlineMs = LeaderReports.nowMs() + timeout.toMillis();
   }
 
   /** Grants the whole timeout again. */
-  void restart() {
+  public void restart() {
     deadlineMs = LeaderReports.nowMs() + timeout.toMillis();
   }
 
   /** Brokers may restart meanwhile, so only a denial ends the wait early. */
-  void until(Check check) throws CommandException, IOException, InterruptedException {
+  public void until(Check check) throws CommandException, IOException, InterruptedException {
     RetryTimer timer = new RetryTimer(true);
     while (true) {
       String missing;
