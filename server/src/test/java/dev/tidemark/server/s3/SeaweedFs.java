@@ -163,6 +163,21 @@ public final class SeaweedFs implements AutoCloseable {
         S3Location.parse(url(prefix)), config(endpoint(), Duration.ofMinutes(1)), environment());
   }
 
+  /** Suspends the server, so that requests hang until {@link #thaw}. */
+  public void freeze() throws IOException, InterruptedException {
+    signal("STOP");
+  }
+
+  public void thaw() throws IOException, InterruptedException {
+    signal("CONT");
+  }
+
+  private void signal(String name) throws IOException, InterruptedException {
+    if (new ProcessBuilder("kill", "-" + name, "" + process.pid()).start().waitFor() != 0) {
+      throw new IOException("SeaweedFS has ended; see " + log());
+    }
+  }
+
   @Override
   public void close() {
     process.destroyForcibly().onExit().join();
