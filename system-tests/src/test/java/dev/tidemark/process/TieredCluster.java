@@ -36,7 +36,7 @@ final class TieredCluster implements AutoCloseable {
     nodes = NodeCluster.start(count, configs(store, prefix));
   }
 
-  private static String configs(SeaweedFs store, String prefix) throws IOException {
+  static String configs(SeaweedFs store, String prefix) throws IOException {
     // The nodes run as another user, who cannot read the store's directory.
     Path keys = Installation.get().newDirectory("bucket").resolve("keys");
     Files.writeString(keys, Files.readString(store.keyFile(SeaweedFs.KEY_ID, SeaweedFs.SECRET)));

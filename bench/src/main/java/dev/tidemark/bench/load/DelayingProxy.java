@@ -15,6 +15,8 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,10 +33,16 @@ public final class DelayingProxy implements AutoCloseable {
 
   private final List<ServerSocketChannel> listeners = new ArrayList<>();
   private final Deque<ByteBuffer> freeBuffers = new ConcurrentLinkedDeque<>();
+  private final LongAdder returnedBytes = new LongAdder();
   private volatile long oneWayNs;
 
   public void setRoundTripMs(int ms) {
     oneWayNs = ms * 500_000L;
+  }
+
+  /** The bytes that the targets have sent so far. */
+  public long returnedBytes() {
+    return returnedBytes.sum();
   }
 
   public void listen(int port, int targetPort) throws IOException {
@@ -56,18 +64,20 @@ public final class DelayingProxy implements AutoCloseable {
   private long forward(SocketChannel client, int targetPort) throws Exception {
     try (client;
         SocketChannel target = SocketChannel.open(loopback(targetPort))) {
-      Future<Long> back = Tasks.start(() -> copy(target, client));
-      return copy(client, target) + back.get();
+      Future<Long> back = Tasks.start(() -> copy(target, client, returnedBytes::add));
+      return copy(client, target, count -> {}) + back.get();
     }
   }
 
-  private long copy(SocketChannel from, SocketChannel to) throws IOException, InterruptedException {
+  private long copy(SocketChannel from, SocketChannel to, LongConsumer onWritten)
+      throws IOException, InterruptedException {
     to.setOption(StandardSocketOptions.TCP_NODELAY, true);
     BlockingQueue<Chunk> chunks = new ArrayBlockingQueue<>(MAX_CHUNKS);
     Tasks.inBackground(() -> read(from, chunks));
     long bytes = 0;
     for (Chunk chunk = chunks.take(); chunk.bytes.hasRemaining(); chunk = chunks.take()) {
       Tasks.parkUntil(chunk.dueNs);
+      onWritten.accept(chunk.bytes.remaining());
       while (chunk.bytes.hasRemaining()) {
         bytes += to.write(chunk.bytes);
       }

@@ -99,13 +99,29 @@ public final class Bucket implements AutoCloseable {
   /** Copies files with {@code rclone}, by default with its own defaults. */
   public void upload(Path source, String prefix, String... options)
       throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(List.of("env", "-u", "AWS_CA_BUNDLE", "rclone", "copy"));
-    command.addAll(List.of("--config=" + directory.resolve("rclone.conf")));
-    command.addAll(List.of("--s3-provider=SeaweedFS", "--s3-endpoint=http://127.0.0.1:" + port));
-    command.addAll(List.of("--s3-access-key-id=" + KEY, "--s3-secret-access-key=" + SECRET));
+    List<String> command = rclone("copy", port);
     command.addAll(List.of(options));
     command.addAll(List.of(source.toString(), ":s3:" + NAME + "/" + prefix));
     rig.run(command);
+  }
+
+  /** Reads all objects below a prefix with {@code rclone}, through a port that leads here. */
+  public void download(String prefix, int viaPort) throws IOException, InterruptedException {
+    List<String> command = rclone("cat", viaPort);
+    command.addAll(List.of("--discard", ":s3:" + NAME + "/" + prefix));
+    rig.run(command);
+  }
+
+  private List<String> rclone(String action, int viaPort) {
+    List<String> command = new ArrayList<>(List.of("env", "-u", "AWS_CA_BUNDLE", "rclone", action));
+    command.addAll(List.of("--config=" + directory.resolve("rclone.conf")));
+    command.addAll(List.of("--s3-provider=SeaweedFS", "--s3-endpoint=http://127.0.0.1:" + viaPort));
+    command.addAll(List.of("--s3-access-key-id=" + KEY, "--s3-secret-access-key=" + SECRET));
+    return command;
+  }
+
+  public int port() {
+    return port;
   }
 
   /** The requests that the server has answered so far, by its names for their types. */

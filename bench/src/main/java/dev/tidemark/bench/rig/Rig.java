@@ -64,7 +64,7 @@ public final class Rig implements AutoCloseable {
     return Files.createDirectories(logs).resolve(name + ".log");
   }
 
-  synchronized int freePort() throws IOException {
+  public synchronized int freePort() throws IOException {
     IOException last = null;
     for (int i = 0; i < PORTS; i++) {
       int port = FIRST_PORT + nextPort++ % PORTS;

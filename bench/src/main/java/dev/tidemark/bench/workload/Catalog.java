@@ -76,7 +76,11 @@ public final class Catalog {
           new BackupCut("backup-cut-20000", 20_000),
           new BackupSchedule(),
           new BackupRate(),
-          new BackupMemory());
+          new BackupMemory(),
+          new TieredTraffic(),
+          new TieredReplace(),
+          new TieredScale("tiered-objects", 1_000, 10, 100),
+          new TieredScale("tiered-marks", 20_000, 1));
 
   /** The workloads that run if none is named. */
   public static final Set<String> DEFAULT =
