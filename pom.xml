@@ -151,6 +151,7 @@
       </dependency>
       <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-env</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-virtual</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-virtual</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.tidemark</groupId><artifactId>tidemark-schemas</artifactId><version>${project.version}</version></dependency>

@@ -36,6 +36,12 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.tidemark</groupId>
+      <artifactId>tidemark-virtual</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <!-- Kafka's own command line tools, as programs that the process tests start. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
