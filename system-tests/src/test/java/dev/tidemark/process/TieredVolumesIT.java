@@ -3,6 +3,7 @@ package dev.tidemark.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.server.s3.SeaweedFs;
+import dev.tidemark.testing.Needed;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
