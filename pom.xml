@@ -48,6 +48,8 @@
     <re2j.version>1.8</re2j.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <netty.version>4.2.18.Final</netty.version>
+    <!-- The version that Netty's parent POM names. -->
+    <netty-tcnative.version>2.0.84.Final</netty-tcnative.version>
     <prometheus.version>1.10.0</prometheus.version>
     <uplot.version>1.6.30</uplot.version>
     <jose4j.version>0.9.6</jose4j.version>
@@ -205,6 +207,16 @@
       <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId><version>${netty.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><version>${netty.version}</version><classifier>linux-x86_64</classifier></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><version>${netty.version}</version><classifier>linux-aarch_64</classifier></dependency>
+      <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-classes</artifactId><version>${netty-tcnative.version}</version></dependency>
+      <!-- Without the exclusions, each would bring the libraries of all platforms. -->
+      <dependency>
+        <groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><version>${netty-tcnative.version}</version><classifier>linux-x86_64</classifier>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><version>${netty-tcnative.version}</version><classifier>linux-aarch_64</classifier>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
       <dependency>
         <groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId><version>${netty.version}</version>
         <exclusions>

@@ -71,6 +71,27 @@
       <artifactId>uplot</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- Optional, so that the testkit does not hold BoringSSL, and uses the JDK's TLS engine. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-tcnative-classes</artifactId>
+      <scope>runtime</scope>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-tcnative-boringssl-static</artifactId>
+      <scope>runtime</scope>
+      <classifier>linux-x86_64</classifier>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-tcnative-boringssl-static</artifactId>
+      <scope>runtime</scope>
+      <classifier>linux-aarch_64</classifier>
+      <optional>true</optional>
+    </dependency>
     <!-- Optional, so that the testkit does not hold the SDK. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>

@@ -78,11 +78,7 @@ public final class CheckedEngineFactory extends DefaultSslEngineFactory {
       }
       super.configure(forKafka);
       if (pemKeys != null) {
-        KeyManagerFactory keys =
-            KeyManagerFactory.getInstance(
-                text(SSL_KEYMANAGER_ALGORITHM_CONFIG, KeyManagerFactory.getDefaultAlgorithm()));
-        keys.init(pemKeys, NO_PASSWORD);
-        sslContext().init(keys.getKeyManagers(), trust(truststore()).getTrustManagers(), null);
+        sslContext().init(keys(pemKeys).getKeyManagers(), trustManagers().getTrustManagers(), null);
       }
       check();
     } catch (GeneralSecurityException | IOException e) {
@@ -140,8 +136,7 @@ public final class CheckedEngineFactory extends DefaultSslEngineFactory {
     if (store == null) {
       return;
     }
-    String password = pemKeys == null ? keyPassword() : null;
-    char[] secret = password == null ? NO_PASSWORD : password.toCharArray();
+    char[] secret = keySecret();
     for (String alias : Collections.list(store.aliases())) {
       if (store.isKeyEntry(alias)
           && store.getCertificate(alias) instanceof X509Certificate own
@@ -199,6 +194,29 @@ public final class CheckedEngineFactory extends DefaultSslEngineFactory {
     } catch (GeneralSecurityException e) {
       return false;
     }
+  }
+
+  /** Null without a key store. */
+  @Nullable KeyManagerFactory keyManagers() throws GeneralSecurityException {
+    KeyStore store = keystore();
+    return store == null ? null : keys(store);
+  }
+
+  private KeyManagerFactory keys(KeyStore store) throws GeneralSecurityException {
+    KeyManagerFactory keys =
+        KeyManagerFactory.getInstance(
+            text(SSL_KEYMANAGER_ALGORITHM_CONFIG, KeyManagerFactory.getDefaultAlgorithm()));
+    keys.init(store, keySecret());
+    return keys;
+  }
+
+  private char[] keySecret() {
+    String password = pemKeys == null ? keyPassword() : null;
+    return password == null ? NO_PASSWORD : password.toCharArray();
+  }
+
+  TrustManagerFactory trustManagers() {
+    return trust(truststore());
   }
 
   private X509TrustManager trustManager(@Nullable KeyStore store) {

@@ -3,8 +3,6 @@ package dev.tidemark.server.tls;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.config.InvalidConfigException;
-import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
@@ -18,6 +16,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.config.ConfigException;
@@ -44,12 +43,9 @@ public final class ListenerTls {
 
   private static final int THREAD_IDLE_SECONDS = 10;
 
-  /** Chunks of 1 MiB. The JDK's ciphers are fastest on the heap, which frames never use. */
-  private static final ByteBufAllocator BUFFERS =
-      new PooledByteBufAllocator(false, 1, 1, 8192, 7, 64, 32, false);
-
   private final String name;
   private final TlsCredentials.Use use;
+  private final EngineChoice choice;
   private final String host;
   private final Map<String, String> texts;
   private final SslPrincipalMapper principals;
@@ -65,6 +61,16 @@ public final class ListenerTls {
    * @param host the listener's advertised host, or empty
    */
   ListenerTls(String name, String host, Map<String, String> texts, TlsCredentials.Use use) {
+    this(name, host, texts, use, EngineChoice.ofProcess());
+  }
+
+  ListenerTls(
+      String name,
+      String host,
+      Map<String, String> texts,
+      TlsCredentials.Use use,
+      EngineChoice choice) {
+    this.choice = choice;
     this.name = name;
     this.host = host;
     this.texts = texts;
@@ -83,7 +89,7 @@ public final class ListenerTls {
               .formatted(name, TlsErrors.rootMessage(e)));
     }
     this.fileVersions = TlsCredentials.fileVersions(configs);
-    this.credentials = new TlsCredentials(name, configs, use);
+    this.credentials = new TlsCredentials(name, configs, use, choice);
     this.executor =
         new ThreadPoolExecutor(
             1,
@@ -105,7 +111,13 @@ public final class ListenerTls {
 
   /** TLS for connections to another cluster. Throws {@link InvalidConfigException}. */
   public static ListenerTls ofClient(String name, Map<String, String> configs) {
-    return new ListenerTls(name, "", configs, TlsCredentials.Use.CALL);
+    EngineChoice choice = EngineChoice.ofProcess();
+    return new ListenerTls(
+        name,
+        "",
+        configs,
+        TlsCredentials.Use.CALL,
+        choice == EngineChoice.AUTO ? EngineChoice.JDK : choice);
   }
 
   /**
@@ -120,15 +132,11 @@ public final class ListenerTls {
     evictIfFull();
     TlsHandshake handshake =
         new TlsHandshake(
-            channel,
-            credentials.serverEngine(),
-            executor,
-            session -> onAccepted(channel, session, onSecured),
-            onFailure);
+            channel, executor, session -> onAccepted(channel, session, onSecured), onFailure);
     handshakes.put(channel, handshake);
     var unused = channel.closeFuture().addListener(closed -> handshakes.remove(channel));
-    channel.config().setAllocator(BUFFERS);
-    handshake.start(HANDSHAKE_TIMEOUT_MS);
+    handshake.accept(
+        first -> credentials.engines().accepting(channel.alloc(), first), HANDSHAKE_TIMEOUT_MS);
   }
 
   private void evictIfFull() {
@@ -176,14 +184,17 @@ public final class ListenerTls {
       long timeoutMs,
       Runnable onSecured,
       Consumer<String> onFailure) {
-    channel.config().setAllocator(BUFFERS);
+    ListenerEngines engines = credentials.engines();
+    SSLEngine engine = engines.connecting(channel.alloc(), host, port);
     new TlsHandshake(
             channel,
-            credentials.clientEngine(host, port),
             executor,
             session -> onSecured.run(),
-            onFailure)
-        .start(timeoutMs);
+            reason -> {
+              engines.onConnectFailed(engine, host, port, reason);
+              onFailure.accept(reason);
+            })
+        .connect(engine, timeoutMs);
   }
 
   /** Rereads the files and config providers; blocks. Changes apply to new connections. */
@@ -201,7 +212,7 @@ public final class ListenerTls {
       return;
     }
     try {
-      TlsCredentials loaded = new TlsCredentials(name, configs, use);
+      TlsCredentials loaded = new TlsCredentials(name, configs, use, choice);
       String reason = Renewal.rejectionReason(credentials, loaded, configs, host);
       if (reason == null) {
         credentials = loaded;
@@ -226,10 +237,11 @@ public final class ListenerTls {
 
   private void logCertificate(String verb) {
     LOG.info(
-        "Listener {} {} {}.",
+        "Listener {} {} {}. It encrypts with {}.",
         name,
         verb,
-        credentials.certificate().map(ListenerTls::describe).orElse("no certificate"));
+        credentials.certificate().map(ListenerTls::describe).orElse("no certificate"),
+        credentials.engines().description());
   }
 
   private static String describe(X509Certificate certificate) {

@@ -1,7 +1,5 @@
 package dev.tidemark.server.tls;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.tidemark.config.InvalidConfigException;
 import dev.tidemark.config.Placeholders;
 import dev.tidemark.config.SecurityConfigs;
@@ -33,7 +31,8 @@ final class TlsCredentials {
 
   private final String listener;
   private final Map<String, Object> configs;
-  private final SslEngineFactory engines;
+  private final SslEngineFactory stores;
+  private final ListenerEngines engines;
   private final @Nullable X509Certificate certificate;
   private final boolean trustedItself;
 
@@ -47,7 +46,7 @@ final class TlsCredentials {
   }
 
   /** Reads the files; throws {@link InvalidConfigException} with the cause and the remedy. */
-  TlsCredentials(String listener, Map<String, Object> configs, Use use) {
+  TlsCredentials(String listener, Map<String, Object> configs, Use use, EngineChoice choice) {
     this.listener = listener;
     this.configs = configs;
     for (String key : FILE_KEYS) {
@@ -60,13 +59,13 @@ final class TlsCredentials {
       }
     }
     try {
-      this.engines = load(false);
+      this.stores = load(false);
     } catch (KafkaException | IllegalArgumentException e) {
       throw invalid(TlsErrors.ofLoading(e));
     }
-    CheckedEngineFactory checked = engines instanceof CheckedEngineFactory own ? own : null;
+    CheckedEngineFactory checked = stores instanceof CheckedEngineFactory own ? own : null;
     this.certificate =
-        CheckedEngineFactory.chainOf(engines.keystore()).stream().findFirst().orElse(null);
+        CheckedEngineFactory.chainOf(stores.keystore()).stream().findFirst().orElse(null);
     this.trustedItself = checked != null && checked.trustsItself();
     String invalidReason = certificate == null ? null : Chains.invalidReason(certificate);
     if (invalidReason != null) {
@@ -86,6 +85,7 @@ final class TlsCredentials {
                 .formatted(TlsErrors.rootMessage(e)));
       }
     }
+    this.engines = new ListenerEngines(stores, configs, choice);
   }
 
   private SslEngineFactory load(boolean triesHandshake) {
@@ -147,17 +147,12 @@ final class TlsCredentials {
     return trustedItself;
   }
 
-  SSLEngine serverEngine() {
-    return engines.createServerSslEngine(null, -1);
-  }
-
-  SSLEngine clientEngine(String host, int port) {
-    Object verification = configs.get(SslConfigs.SSL_ENDPOINT_IDENTIFICATION_ALGORITHM_CONFIG);
-    return engines.createClientSslEngine(host, port, (String) requireNonNull(verification));
+  ListenerEngines engines() {
+    return engines;
   }
 
   boolean hasTrustStore() {
-    return engines.truststore() != null;
+    return stores.truststore() != null;
   }
 
   Optional<X509Certificate> certificate() {

@@ -14,11 +14,13 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * Adds remedies to TLS errors. The exception's type selects the remedy where it can. The JDK
- * reports a wrong host name, an alert and a failed negotiation only as text, and so does Kafka a
+ * Adds remedies to TLS errors. The exception's type selects the remedy where it can. Both engines
+ * report a wrong host name, an alert and a failed negotiation only as text, and so does Kafka a
  * missing or superfluous store password.
  */
 public final class TlsErrors {
+  static final String RENEGOTIATION = "the peer attempted renegotiation, which is not supported.";
+
   private static final int MAX_MESSAGE_CHARS = 300;
 
   /** The first remedy with a phrase that occurs in the error message is used. */
@@ -31,7 +33,8 @@ public final class TlsErrors {
           new Remedy(
               "The client sent no certificate, but ssl.client.auth is required: set ssl.keystore.location on the client, with a certificate from a CA that this listener trusts.",
               "empty client certificate",
-              "empty server certificate"),
+              "empty server certificate",
+              "peer_did_not_return_a_certificate"),
           new Remedy(
               "The peer rejected this side's certificate, or wants one: check the peer's trust store, and the host names and dates in the certificate.",
               "certificate_unknown",
@@ -39,12 +42,17 @@ public final class TlsErrors {
               "unknown_ca",
               "certificate_required",
               "certificate_expired"),
+          new Remedy( // BoringSSL's alert when the trust manager rejects a chain
+              "The peer may have rejected this side's certificate: its log has the cause.",
+              "internal_error"),
           new Remedy(
               "Both sides need a common entry in ssl.enabled.protocols and ssl.cipher.suites.",
               "protocol_version",
               "not enabled or supported",
               "not accepted by",
-              "in common"));
+              "in common",
+              "unsupported_protocol",
+              "no_shared_cipher"));
 
   private record Remedy(String text, List<String> phrases) {
     Remedy(String text, String... phrases) {
@@ -62,7 +70,16 @@ public final class TlsErrors {
     if (hasCause(failure, NotSslRecordException.class)) { // its message may quote a password
       return "the peer does not speak TLS. Set security.protocol=SSL or SASL_SSL on a Kafka client, and use https:// for HTTP.";
     }
+    if (rootMessage(failure).contains("NO_RENEGOTIATION")) {
+      return RENEGOTIATION;
+    }
     return (rootMessage(failure) + ". " + remedy(failure)).stripTrailing();
+  }
+
+  /** Whether BoringSSL fails like this with a server whose key or chain it cannot verify. */
+  static boolean mayBeKeyType(String reason) {
+    String text = reason.toLowerCase(Locale.ROOT);
+    return Stream.of("handshake_failure", "internal_error", "algorithm").anyMatch(text::contains);
   }
 
   private static String remedy(Throwable failure) {

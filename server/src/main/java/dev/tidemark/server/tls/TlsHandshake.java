@@ -1,6 +1,10 @@
 package dev.tidemark.server.tls;
 
+import static java.util.Objects.requireNonNull;
+
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -14,6 +18,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
@@ -35,12 +40,17 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
 
   private static final String TIMED_OUT = "the handshake timed out.";
 
+  /** Chunks of 1 MiB. The JDK's ciphers are fastest on the heap, which frames never use. */
+  private static final ByteBufAllocator JDK_BUFFERS =
+      new PooledByteBufAllocator(false, 1, 1, 8192, 7, 64, 32, false);
+
   private final Channel channel;
-  private final SSLEngine engine;
   private final Executor executor;
   private final Consumer<SSLSession> onSecured;
   private final Consumer<String> onFailure;
   private final InputLimit inputLimit = new InputLimit();
+  private @Nullable Function<ByteBuf, SSLEngine> engineFor;
+  private @Nullable SSLEngine engine;
   private long stepTimeoutMs;
   private @Nullable Future<?> stepTimeout;
   private boolean secured;
@@ -52,31 +62,52 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
    */
   TlsHandshake(
       Channel channel,
-      SSLEngine engine,
       Executor executor,
       Consumer<SSLSession> onSecured,
       Consumer<String> onFailure) {
     this.channel = channel;
-    this.engine = engine;
     this.executor = executor;
     this.onSecured = onSecured;
     this.onFailure = onFailure;
   }
 
   /**
-   * Starts the handshake.
+   * Starts the handshake as the client.
    *
    * @param timeoutMs how long the peer may take for each step. Time that this side spends on its
    *     own steps, or waiting for the executor, is not counted.
    */
-  void start(long timeoutMs) {
+  void connect(SSLEngine client, long timeoutMs) {
+    start(timeoutMs);
+    install(client);
+  }
+
+  /** Like {@link #connect}, as the server. The client's first bytes choose the engine. */
+  void accept(Function<ByteBuf, SSLEngine> server, long timeoutMs) {
+    engineFor = server;
+    start(timeoutMs);
+  }
+
+  private void start(long timeoutMs) {
     stepTimeoutMs = timeoutMs;
     awaitPeer();
     var unused = channel.closeFuture().addListener(closed -> stopWaiting());
-    SslHandler tls = new SslHandler(engine, this::delegate);
-    tls.setHandshakeTimeoutMillis(Math.max(timeoutMs, MAX_DURATION_MS));
+    channel.pipeline().addFirst(this).addFirst(inputLimit);
+  }
+
+  private void install(SSLEngine chosen) {
+    engine = chosen;
+    SslHandler tls = new SslHandler(chosen, this::delegate);
+    tls.setHandshakeTimeoutMillis(Math.max(stepTimeoutMs, MAX_DURATION_MS));
     tls.setCloseNotifyFlushTimeoutMillis(CLOSE_TIMEOUT_MS);
-    channel.pipeline().addFirst(this).addFirst(tls).addFirst(inputLimit);
+    if (!BoringSsl.isEngine(chosen)) {
+      channel.config().setAllocator(JDK_BUFFERS);
+    }
+    channel.pipeline().addAfter(channel.pipeline().context(inputLimit).name(), null, tls);
+  }
+
+  private SSLSession session() {
+    return requireNonNull(engine).getSession();
   }
 
   private void awaitPeer() {
@@ -94,12 +125,10 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
   }
 
   private void delegate(Runnable task) {
-    if (secured && !engine.getSession().getProtocol().equals("TLSv1.3")) {
+    if (secured && !session().getProtocol().equals("TLSv1.3")) {
       // Rejected as in Kafka: renegotiation would bypass the handshake limits, and could change the
       // principal.
-      channel
-          .eventLoop()
-          .execute(() -> fail("the peer attempted renegotiation, which is not supported."));
+      channel.eventLoop().execute(() -> fail(TlsErrors.RENEGOTIATION));
       return;
     }
     stopWaiting();
@@ -142,7 +171,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
       stopWaiting();
       channel.pipeline().remove(inputLimit);
       channel.config().setAutoRead(true);
-      onSecured.accept(engine.getSession());
+      onSecured.accept(session());
     }
   }
 
@@ -175,7 +204,16 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object encrypted) {
-      bytes += ((ByteBuf) encrypted).readableBytes();
+      ByteBuf input = (ByteBuf) encrypted;
+      if (engine == null) {
+        try {
+          install(requireNonNull(engineFor).apply(input));
+        } catch (RuntimeException e) {
+          input.release();
+          throw e;
+        }
+      }
+      bytes += input.readableBytes();
       if (bytes > MAX_INPUT_BYTES) {
         channel.config().setAutoRead(false);
       }

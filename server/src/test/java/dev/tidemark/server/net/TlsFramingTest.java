@@ -12,6 +12,7 @@ import dev.tidemark.env.InboundFrame;
 import dev.tidemark.env.OutboundFrame;
 import dev.tidemark.server.tls.NodeTls;
 import dev.tidemark.server.tls.TestCertificates;
+import dev.tidemark.server.tls.TestEngines;
 import dev.tidemark.testing.Await;
 import dev.tidemark.testing.LogLines;
 import io.netty.channel.ChannelDuplexHandler;
@@ -31,10 +32,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Frames, memory limits and backpressure through TLS, against the JDK's sockets. */
+@ParameterizedClass
+@ValueSource(strings = {"boringssl", "jdk"})
 class TlsFramingTest extends ListenerFixture {
+  @Parameter String engine;
   private NodeTls tls;
 
   TlsFramingTest() {
@@ -49,6 +57,16 @@ class TlsFramingTest extends ListenerFixture {
     tls = new NodeTls(config);
     listen(
         new ShardNetwork(shard(), NetworkConfig.of(config)), "SSL", tls.of("SSL"), any -> handler);
+  }
+
+  @BeforeEach
+  void useEngine() {
+    TestEngines.use(engine);
+  }
+
+  @AfterEach
+  void resetEngine() {
+    TestEngines.reset();
   }
 
   @AfterEach

@@ -15,6 +15,7 @@ import dev.tidemark.server.Embedding;
 import dev.tidemark.server.call.Caller;
 import dev.tidemark.server.tls.SelfSigned;
 import dev.tidemark.server.tls.TestCertificates;
+import dev.tidemark.server.tls.TestEngines;
 import dev.tidemark.testing.Await;
 import dev.tidemark.testing.FreePorts;
 import dev.tidemark.testing.Http;
@@ -41,9 +42,12 @@ import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,7 +55,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Nodes with TLS listeners, called through the network layer of Kafka's client. */
 @Tag("slow")
 @Tag("security")
+@ParameterizedClass
+@ValueSource(strings = {"boringssl", "jdk"})
 class TlsListenerTest {
+  @Parameter String engine;
   private static final String PASSWORD = "s3cr3t-store";
 
   @TempDir Path directory;
@@ -59,6 +66,16 @@ class TlsListenerTest {
   private final LogLines log = new LogLines();
   private final List<BrokerProcess> running = new ArrayList<>();
   private final List<String> accepted = new CopyOnWriteArrayList<>();
+
+  @BeforeEach
+  void useEngine() {
+    TestEngines.use(engine);
+  }
+
+  @AfterEach
+  void resetEngine() {
+    TestEngines.reset();
+  }
 
   @AfterEach
   void stop() throws Exception {

@@ -35,6 +35,11 @@ public final class TestCertificates {
     return of("alice", "CN=Alice,OU=Sales");
   }
 
+  /** A certificate for this machine, with a key that these options of keytool describe. */
+  public static SelfSigned withKey(String options) {
+    return of(options, "CN=other", (options + " -ext " + SelfSigned.LOCAL_NAMES).split(" ", -1));
+  }
+
   public static SelfSigned expired() {
     return of("expired", "CN=node", "-startdate", "-10d", "-validity", "1");
   }

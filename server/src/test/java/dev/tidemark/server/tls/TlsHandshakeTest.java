@@ -4,7 +4,9 @@ import static dev.tidemark.server.tls.TestCertificates.configs;
 import static dev.tidemark.server.tls.TestCertificates.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -14,6 +16,8 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The limits on handshakes, in virtual time. */
 class TlsHandshakeTest {
@@ -28,15 +32,16 @@ class TlsHandshakeTest {
     return channel;
   }
 
-  @Test
-  void aPeersTimeoutRestartsAfterEachStepOfTheHandshake() throws Exception {
+  @ParameterizedTest
+  @EnumSource(names = {"BORINGSSL", "JDK"})
+  void aPeersTimeoutRestartsAfterEachStepOfTheHandshake(EngineChoice engine) throws Exception {
+    TestEngines.need(engine);
     EmbeddedChannel channel = new EmbeddedChannel();
     channel.freezeTime();
     List<Runnable> tasks = new ArrayList<>();
     SSLContext context = TestCertificates.context(configs);
-    SSLEngine server = context.createSSLEngine();
-    server.setUseClientMode(false);
-    new TlsHandshake(channel, server, tasks::add, session -> {}, failures::add).start(10_000);
+    new TlsHandshake(channel, tasks::add, session -> {}, failures::add)
+        .accept(first -> serverEngine(engine, channel, first), 10_000);
     SSLEngine client = context.createSSLEngine();
     client.setUseClientMode(true);
     ByteBuffer hello = ByteBuffer.allocate(client.getSession().getPacketBufferSize());
@@ -52,6 +57,13 @@ class TlsHandshakeTest {
     advance(channel, 1);
     assertThat(failures).containsExactly("the handshake timed out.");
     channel.finishAndReleaseAll();
+  }
+
+  private SSLEngine serverEngine(EngineChoice engine, Channel channel, ByteBuf first) {
+    return new TlsCredentials(
+            "SSL", TlsCredentials.parse(configs), TlsCredentials.Use.SERVE, engine)
+        .engines()
+        .accepting(channel.alloc(), first);
   }
 
   private static void advance(EmbeddedChannel channel, long millis) {
@@ -84,13 +96,15 @@ class TlsHandshakeTest {
     assertThat(failures).hasSize(2).allMatch(why -> why.contains("newer handshakes"));
   }
 
-  @Test
-  void theKeyExchangeLeavesTheEventLoopAndInputIsBoundedMeanwhile() throws Exception {
+  @ParameterizedTest
+  @EnumSource(names = {"BORINGSSL", "JDK"})
+  void theKeyExchangeLeavesTheEventLoopAndInputIsBoundedMeanwhile(EngineChoice engine)
+      throws Exception {
+    TestEngines.need(engine);
     List<Runnable> delegated = new ArrayList<>();
     EmbeddedChannel channel = new EmbeddedChannel();
-    SSLEngine server = TestCertificates.context(configs).createSSLEngine();
-    server.setUseClientMode(false);
-    new TlsHandshake(channel, server, delegated::add, session -> {}, failures::add).start(10_000);
+    new TlsHandshake(channel, delegated::add, session -> {}, failures::add)
+        .accept(first -> serverEngine(engine, channel, first), 10_000);
     SSLEngine client = TestCertificates.context(configs).createSSLEngine();
     client.setUseClientMode(true);
     ByteBuffer hello = ByteBuffer.allocate(client.getSession().getPacketBufferSize());

@@ -14,18 +14,36 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Key stores and trust stores as the openssl command writes them. */
 @Tag("slow")
 @Tag("security")
+@ParameterizedClass
+@ValueSource(strings = {"boringssl", "jdk"})
 class OpenSslFilesTest {
+  @Parameter String engine;
   @TempDir static Path files;
+
+  @BeforeEach
+  void useEngine() {
+    TestEngines.use(engine);
+  }
+
+  @AfterEach
+  void resetEngine() {
+    TestEngines.reset();
+  }
 
   @BeforeAll
   static void writeFiles() throws Exception {
