@@ -7,6 +7,7 @@ import java.security.KeyStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
@@ -35,11 +36,15 @@ record Certificate(Path store) {
         PASSWORD);
   }
 
-  SSLContext clientContext() throws IOException, GeneralSecurityException {
+  /** A context that trusts the certificate and, if {@code presentsIt}, also has its key. */
+  SSLContext clientContext(boolean presentsIt) throws IOException, GeneralSecurityException {
+    KeyStore loaded = KeyStore.getInstance(store.toFile(), PASSWORD.toCharArray());
+    KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
+    keys.init(loaded, PASSWORD.toCharArray());
     TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-    trust.init(KeyStore.getInstance(store.toFile(), PASSWORD.toCharArray()));
+    trust.init(loaded);
     SSLContext context = SSLContext.getInstance("TLSv1.3");
-    context.init(null, trust.getTrustManagers(), null);
+    context.init(presentsIt ? keys.getKeyManagers() : null, trust.getTrustManagers(), null);
     return context;
   }
 }

@@ -73,12 +73,14 @@ public final class Cluster implements AutoCloseable {
     clientConfig.put("bootstrap.servers", bootstrapServers());
     Map<String, String> shared = new HashMap<>(product.config(spec));
     shared.put("log.segment.delete.delay.ms", "500"); // frees a round's data before the next
-    if (spec.listeners() == ClusterSpec.Listeners.TLS) {
+    boolean logsIn = spec.listeners() == ClusterSpec.Listeners.SCRAM;
+    if (logsIn || spec.listeners() == ClusterSpec.Listeners.TLS) {
       Certificate certificate = Certificate.create(rig, directory);
-      tls = certificate.clientContext();
+      tls = certificate.clientContext(logsIn);
       shared.putAll(certificate.config("key"));
       shared.putAll(certificate.config("trust"));
-      shared.put("ssl.client.auth", "requested");
+      shared.put("ssl.client.auth", logsIn ? "required" : "requested");
+      clientConfig.putAll(logsIn ? certificate.config("key") : Map.of());
       clientConfig.putAll(certificate.config("trust"));
       clientConfig.put("security.protocol", "SSL");
     }
@@ -306,6 +308,19 @@ public final class Cluster implements AutoCloseable {
     return new JavaClients(Map.copyOf(clientConfig));
   }
 
+  /** Clients that log in as {@code user}. Needs {@link ClusterSpec.Listeners#SCRAM}. */
+  public JavaClients clientsOf(String user, String password) {
+    Map<String, Object> config = new HashMap<>(clientConfig);
+    config.keySet().removeIf(key -> key.startsWith("ssl.keystore."));
+    config.put("bootstrap.servers", join(brokers, node -> node.address(node.loginPort())));
+    config.put("security.protocol", "SASL_SSL");
+    config.put("sasl.mechanism", Node.SCRAM_MECHANISM);
+    config.put(
+        "sasl.jaas.config",
+        "%s username=\"%s\" password=\"%s\";".formatted(Node.SCRAM_MODULE, user, password));
+    return new JavaClients(config);
+  }
+
   /** Returns the shared Admin client. It may pick any broker, so avoid it while one is frozen. */
   public synchronized Admin admin() {
     if (admin == null) {
@@ -365,6 +380,10 @@ public final class Cluster implements AutoCloseable {
             .filter(id -> !terminated.contains(id))
             .map(id -> process(id).pid())
             .toList());
+  }
+
+  public ThreadUsage threadUsage(int id) throws IOException {
+    return ThreadUsage.of(process(id).pid());
   }
 
   /** Returns true for the first call with this name since a node was last started. */

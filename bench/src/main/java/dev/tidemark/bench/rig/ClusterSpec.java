@@ -23,6 +23,11 @@ public record ClusterSpec(
     NAMESPACED,
     /** TLS on every listener. Nodes present a certificate, and clients are anonymous. */
     TLS,
+    /**
+     * TLS on every listener. Nodes and the rig present a certificate, and {@linkplain
+     * Cluster#clientsOf applications} log in with SCRAM on a listener of their own.
+     */
+    SCRAM,
     /** Plaintext, with Tidemark's HTTP listener and one rack per node, for reads at followers. */
     HTTP,
     /** Plaintext. Brokers connect to each other's proxy ports, which the workload must serve. */

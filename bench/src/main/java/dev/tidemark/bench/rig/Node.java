@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.security.scram.ScramLoginModule;
 
 /**
  * The id, the address and the ports of a node. A spec's listeners decide which ports are in use.
@@ -16,10 +17,21 @@ public record Node(
     int controllerPort,
     int httpPort,
     int replicationPort,
-    int proxyPort) {
+    int proxyPort,
+    int loginPort) {
+  static final String SCRAM_MECHANISM = "SCRAM-SHA-512";
+  static final String SCRAM_MODULE = ScramLoginModule.class.getName() + " required";
+
   static Node allocate(int id, String host, Rig rig) throws IOException {
     return new Node(
-        id, host, rig.freePort(), rig.freePort(), rig.freePort(), rig.freePort(), rig.freePort());
+        id,
+        host,
+        rig.freePort(),
+        rig.freePort(),
+        rig.freePort(),
+        rig.freePort(),
+        rig.freePort(),
+        rig.freePort());
   }
 
   String address(int port) {
@@ -53,6 +65,12 @@ public record Node(
     switch (kind) {
       case PLAIN, NAMESPACED -> {}
       case TLS -> config.put("listener.security.protocol.map", "CONTROLLER:SSL,PLAINTEXT:SSL");
+      case SCRAM -> {
+        config.merge("listeners", ",APPS://" + address(loginPort), String::concat);
+        config.put("listener.security.protocol.map", "CONTROLLER:SSL,PLAINTEXT:SSL,APPS:SASL_SSL");
+        config.put("listener.name.apps.sasl.enabled.mechanisms", SCRAM_MECHANISM);
+        config.put("listener.name.apps.scram-sha-512.sasl.jaas.config", SCRAM_MODULE + ";");
+      }
       case HTTP -> {
         config.put("tidemark.http.listener", address(httpPort));
         config.put("broker.rack", "r" + id);

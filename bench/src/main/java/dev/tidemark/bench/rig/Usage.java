@@ -1,7 +1,6 @@
 package dev.tidemark.bench.rig;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,7 +31,7 @@ public record Usage(
     for (long pid : pids) {
       Path process = Path.of("/proc/" + pid);
       cpu += cpuSeconds(Files.readString(process.resolve("stat")));
-      jit += jitSeconds(process);
+      jit += ThreadUsage.of(pid).jitSeconds();
       diskRead += field(process.resolve("io"), "read_bytes:");
       rss += field(process.resolve("status"), "VmRSS:") * 1024;
     }
@@ -98,21 +97,6 @@ public record Usage(
   /** Returns the CPU time per record in microseconds, without that of the JIT compilers. */
   public double microsWithoutJit(long records) {
     return (cpuSeconds - jitSeconds) * 1e6 / records;
-  }
-
-  private static double jitSeconds(Path process) throws IOException {
-    double seconds = 0;
-    try (DirectoryStream<Path> threads = Files.newDirectoryStream(process.resolve("task"))) {
-      for (Path thread : threads) {
-        try {
-          String stat = Files.readString(thread.resolve("stat"));
-          seconds += stat.contains(" CompilerThre") ? cpuSeconds(stat) : 0;
-        } catch (IOException e) {
-          // The thread ended after it was listed.
-        }
-      }
-    }
-    return seconds;
   }
 
   /**

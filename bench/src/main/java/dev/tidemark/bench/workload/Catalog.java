@@ -60,6 +60,8 @@ public final class Catalog {
           new QuorumCommit(),
           new Throughput("tls", TLS, WriteLoad.BATCHED),
           new Consume("tls-consume", TLS),
+          new Production(),
+          new ThreadShares(),
           new Acls(),
           new Apply(),
           new Schemas(),
