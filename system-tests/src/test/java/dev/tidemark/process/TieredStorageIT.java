@@ -43,10 +43,11 @@ class TieredStorageIT {
 
   @AfterAll
   static void stop() {
-    try (SeaweedFs unused = store) {
-      if (tiered != null) {
-        tiered.close();
-      }
+    if (tiered != null) {
+      tiered.close();
+    }
+    if (store != null) {
+      store.close();
     }
   }
 

@@ -208,7 +208,7 @@ final class LinkCheckCommand extends AdminCommand {
           dir.replicaInfos().forEach((key, replica) -> sizes.merge(key, replica.size(), Math::max));
         }
       }
-      addHistory(sizes, local, other, originals.stream().filter(TieredHistory::isTiered).toList());
+      addHistory(sizes, local, other, originals.stream().filter(TopicFacts::isTiered).toList());
     } catch (IOException e) {
       notes.add(FailureText.of(e));
       return null;
@@ -224,13 +224,13 @@ final class LinkCheckCommand extends AdminCommand {
     if (tiered.isEmpty()) {
       return;
     }
-    TieredHistory.addTo(sizes, other, tiered);
+    SourceHistory.addTo(sizes, other, tiered);
     Map<String, TopicFacts> tieredMirrors = local.topics(Site.namesOf(tiered));
-    tieredMirrors.values().removeIf(mirror -> !TieredHistory.isTiered(mirror));
+    tieredMirrors.values().removeIf(mirror -> !mirror.isTiered());
     List<TopicFacts> untiered =
         tiered.stream().filter(one -> !tieredMirrors.containsKey(one.name())).toList();
     if (!untiered.isEmpty()) {
-      notes.add(TieredHistory.note(local, untiered, sizes));
+      notes.add(SourceHistory.note(local, untiered, sizes));
     }
   }
 

@@ -74,6 +74,7 @@ final class Ownership {
     this.isRestored = isRestored;
     this.activeMs = ACTIVE_PASSES * passMs;
     this.onProven = onProven;
+    this.sinceMs = shard.clock().monotonicMs();
   }
 
   /** Null unless the cluster may upload and delete. */

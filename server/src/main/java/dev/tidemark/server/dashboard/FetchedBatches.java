@@ -99,6 +99,10 @@ record FetchedBatches(ByteBuffer bytes, List<Batch> batches, long nextOffset) {
       throw new IOException("a quota throttles the read");
     }
     var data = response.responses().get(0).partitions().get(0);
+    if (data.errorCode() == Errors.KAFKA_STORAGE_ERROR.code()) {
+      throw new RejectedException(
+          "KAFKA_STORAGE_ERROR, since its disk or the bucket fails; run 'tidemark doctor'");
+    }
     if (data.errorCode() != Errors.NONE.code()) {
       throw new RejectedException(Errors.forCode(data.errorCode()).name());
     }

@@ -157,9 +157,8 @@ final class RemoteChecks {
             .formatted(disk.dir().logDir(), free, Phrases.duration(disk.secondsLeft()));
   }
 
+  /** The store's failures are clauses. */
   private static String sentence(String text) {
-    return text.isEmpty()
-        ? text
-        : Character.toUpperCase(text.charAt(0)) + text.substring(1).replaceFirst("\\.?$", ".");
+    return text.replaceFirst("^cannot ", "Cannot ").replaceFirst("(?<=[^.])$", ".");
   }
 }

@@ -9,6 +9,7 @@ import dev.tidemark.monitor.SnapshotQuery;
 import dev.tidemark.server.SystemClock;
 import dev.tidemark.server.call.SnapshotCall;
 import dev.tidemark.server.survey.ClusterCalls;
+import dev.tidemark.tier.RemoteStatus;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -83,6 +84,17 @@ public record LeaderReports(
   public @Nullable MirrorStatus mirror(TopicPartition partition) {
     ReplicaStatus leader = leaders.get(partition);
     return leader == null ? null : leader.mirror();
+  }
+
+  /** Raises the local sizes of tiered partitions to those of their whole logs. */
+  public void addHistoryTo(Map<TopicPartition, Long> sizes) {
+    leaders.forEach(
+        (partition, leader) -> {
+          RemoteStatus remote = leader.remote();
+          if (remote != null) {
+            sizes.merge(partition, remote.remoteBytes() + remote.lagBytes(), Math::max);
+          }
+        });
   }
 
   public MirrorPosition position(TopicPartition partition) {

@@ -10,6 +10,7 @@ import dev.tidemark.cli.backup.transfer.OffsetKind;
 import dev.tidemark.cli.backup.transfer.Retries;
 import dev.tidemark.metadata.SchemasTopic;
 import dev.tidemark.server.diagnosis.Phrases;
+import dev.tidemark.server.link.LeaderReports;
 import dev.tidemark.server.link.TopicFacts;
 import dev.tidemark.server.survey.HiddenTopics;
 import java.io.IOException;
@@ -146,6 +147,15 @@ final class LogRanges implements AutoCloseable {
                     Math::max);
               }
             });
+    List<TopicFacts> tiered = topics.stream().filter(TopicFacts::isTiered).toList();
+    if (!tiered.isEmpty()) {
+      cluster
+          .retries
+          .call(
+              "size the history",
+              () -> LeaderReports.fetch(cluster.calls, TopicFacts.partitionsOf(tiered)))
+          .addHistoryTo(sizes);
+    }
     return sizes;
   }
 

@@ -1,10 +1,8 @@
 package dev.tidemark.cli.link;
 
-import dev.tidemark.monitor.ReplicaStatus;
 import dev.tidemark.server.diagnosis.Phrases;
 import dev.tidemark.server.link.Calls;
 import dev.tidemark.server.link.TopicFacts;
-import dev.tidemark.tier.RemoteStatus;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -14,15 +12,10 @@ import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.TopicConfig;
 
 /** Sizes what a link copies from the source's tiered storage, which no log directory reports. */
-final class TieredHistory {
-  private TieredHistory() {}
-
-  static boolean isTiered(TopicFacts topic) {
-    return Boolean.parseBoolean(topic.configs().get(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG));
-  }
+final class SourceHistory {
+  private SourceHistory() {}
 
   /**
    * Raises the local sizes of the topics' partitions to their whole sizes. Apache Kafka does not
@@ -31,12 +24,7 @@ final class TieredHistory {
   static void addTo(Map<TopicPartition, Long> sizes, Site source, List<TopicFacts> tiered)
       throws IOException, InterruptedException {
     if (source.calls().isTidemark()) {
-      for (ReplicaStatus leader : source.reports(tiered).leaders().values()) {
-        RemoteStatus remote = leader.remote();
-        if (remote != null) {
-          sizes.merge(leader.topicPartition(), remote.remoteBytes() + remote.lagBytes(), Math::max);
-        }
-      }
+      source.reports(tiered).addHistoryTo(sizes);
       return;
     }
     List<TopicPartition> partitions = TopicFacts.partitionsOf(tiered);

@@ -4,6 +4,7 @@ import static dev.tidemark.process.TieredCluster.RECORDS;
 import static dev.tidemark.process.TieredCluster.requireRecords;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.tidemark.server.s3.SeaweedFs;
 import dev.tidemark.testing.Ran;
 import java.io.IOException;
@@ -18,10 +19,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Both kinds of backups of a cluster with tiered topics. */
+/** Copies of tiered topics: both kinds of backups, and links. */
 @Tag("slow")
 @Tag("tiering")
-class TieredRestoresIT {
+class TieredCopiesIT {
   @TempDir Path dir;
   private SeaweedFs store;
 
@@ -61,6 +62,31 @@ class TieredRestoresIT {
       assertThat(plain.command("topic describe orders").out())
           .doesNotContain("remote", "local.retention");
       requireRecords(plain, "orders", 0, RECORDS);
+    }
+  }
+
+  @Test
+  void aLinkCountsAndCopiesTheHistoryButNotItsConfigs() throws Exception {
+    Path links = Installation.get().newDirectory("links");
+    try (TieredCluster source = new TieredCluster(store, "history", 1);
+        NodeCluster target = NodeCluster.start(1, "tidemark.link.config.dir=" + links)) {
+      source.fill("orders");
+      Files.writeString(
+          links.resolve("east.properties"), "bootstrap.servers=" + source.nodes.bootstrap());
+      String options =
+          " east --topics orders --groups .* --source-bootstrap-server " + source.nodes.bootstrap();
+
+      JsonNode report =
+          target.command("link check" + options + " --format json").requireSuccess().json();
+      target.command("link create" + options).requireSuccess();
+
+      assertThat(report.get("bytes").asLong()).isBetween(1_000L * RECORDS, 1_100L * RECORDS);
+      assertThat(report.get("notes").toString()).contains("orders is tiered at the source");
+      target.await(
+          "the mirror", () -> target.command("link describe east").out().contains("has caught up"));
+      requireRecords(target, "orders", 0, RECORDS);
+      assertThat(target.command("topic describe orders").out())
+          .doesNotContain("remote", "local.retention");
     }
   }
 
