@@ -49,8 +49,21 @@ public final class SegmentAges {
           long neededMs = timestampMs > nowMs ? Math.max(localMs, minMs) : minMs;
           return neededMs == 0 || nowMs - state.dir.lastModifiedMs(segment.name()) > neededMs;
         },
-        localBytes,
+        // With 0 the active segment would always be due, and each append would become an object.
+        localBytes == 0 ? 1 : localBytes,
         maxOffset);
+  }
+
+  /** No record below {@code offset} has a later timestamp. */
+  public long newestMsBelow(long offset) throws IOException {
+    long newestMs = -1;
+    for (int i = 0;
+        i < state.segments.count() && state.segments.get(i).baseOffset() < offset;
+        i++) {
+      newestMs = Math.max(newestMs, state.segments.get(i).maxTimestampMs());
+    }
+    log.activity().trackOpenFiles();
+    return newestMs;
   }
 
   private long dueBelow(TimeRule rule, long maxBytes, long maxOffset) throws IOException {

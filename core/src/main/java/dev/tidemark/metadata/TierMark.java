@@ -30,7 +30,7 @@ public record TierMark(
     Summary summary) {
   public static final TierMark NONE = new TierMark(0, 0, 0, -1, -1, -1, 0, 0, Summary.EMPTY);
 
-  private static final int FIELDS = 12;
+  private static final int FIELDS = 14;
 
   /**
    * What retention needs to know without a request to the bucket.
@@ -38,22 +38,44 @@ public record TierMark(
    * @param oldestBytes the size of the oldest object; -1 if this summary may overstate the history
    * @param oldestMs the time from which the oldest object ages
    * @param newestMs no record has a later timestamp
+   * @param coldMs no record below {@code coldOffset} has a later timestamp. That offset follows the
+   *     local start, so that a search among recent records needs no bucket.
    */
-  public record Summary(long bytes, long oldestBytes, long oldestMs, long newestMs) {
-    public static final Summary EMPTY = new Summary(0, 0, -1, -1);
+  public record Summary(
+      long bytes, long oldestBytes, long oldestMs, long newestMs, long coldOffset, long coldMs) {
+    public static final Summary EMPTY = new Summary(0, 0, -1, -1, -1, -1);
 
     public boolean isExact() {
       return oldestBytes >= 0;
     }
 
     public Summary plus(long objectBytes, long objectMs) {
-      return bytes == 0
-          ? new Summary(objectBytes, objectBytes, objectMs, objectMs)
-          : new Summary(bytes + objectBytes, oldestBytes, oldestMs, Math.max(newestMs, objectMs));
+      return new Summary(
+          bytes + objectBytes,
+          bytes == 0 ? objectBytes : oldestBytes,
+          bytes == 0 ? objectMs : oldestMs,
+          Math.max(newestMs, objectMs),
+          coldOffset,
+          coldMs);
+    }
+
+    /** Takes the sizes from a listing. No listing lowers the bounds, since it may be wrong. */
+    public Summary recounted(Summary listed) {
+      return new Summary(
+          listed.bytes,
+          listed.oldestBytes,
+          listed.oldestMs,
+          Math.max(newestMs, listed.newestMs),
+          coldOffset,
+          coldMs);
+    }
+
+    private Summary coldBelow(long offset, long maxMs) {
+      return new Summary(bytes, oldestBytes, oldestMs, newestMs, offset, maxMs);
     }
 
     private Summary inexact() {
-      return new Summary(bytes, -1, oldestMs, newestMs);
+      return new Summary(bytes, -1, oldestMs, newestMs, coldOffset, coldMs);
     }
   }
 
@@ -102,7 +124,31 @@ public record TierMark(
   public TierMark endingAt(long offset, int epoch, long objectId) {
     return offset <= startOffset
         ? restartedAt(offset)
-        : withRange(revision + 1, startOffset, offset, epoch, objectId, summary.inexact());
+        : withRange(
+            revision + 1,
+            startOffset,
+            offset,
+            epoch,
+            objectId,
+            summary.inexact().coldBelow(-1, -1));
+  }
+
+  /** No record of the history below {@code offset} has a later timestamp. */
+  public long newestMsBelow(long offset) {
+    return offset <= summary.coldOffset ? summary.coldMs : summary.newestMs;
+  }
+
+  /** Local records with timestamps up to {@code maxMs} have left the disks. */
+  public TierMark cooled(long fromOffset, long toOffset, long maxMs) {
+    if (isEmpty()
+        || toOffset <= Math.max(startOffset, summary.coldOffset)
+        || toOffset > endOffset) {
+      return this;
+    }
+    return withSummary(
+        fromOffset <= Math.max(startOffset, summary.coldOffset)
+            ? summary.coldBelow(toOffset, Math.max(summary.coldMs, maxMs))
+            : summary.coldBelow(endOffset, summary.newestMs));
   }
 
   public TierMark withSummary(Summary changed) {
@@ -140,7 +186,9 @@ public record TierMark(
             summary.bytes,
             summary.oldestBytes,
             summary.oldestMs,
-            summary.newestMs)
+            summary.newestMs,
+            summary.coldOffset,
+            summary.coldMs)
         .mapToObj(number -> Long.toString(number, Character.MAX_RADIX))
         .collect(Collectors.joining(" "));
   }
@@ -154,7 +202,7 @@ public record TierMark(
     if (n.length < FIELDS) {
       throw new IllegalArgumentException("'%s' is not a mark".formatted(text));
     }
-    Summary summary = new Summary(n[8], n[9], n[10], n[11]);
+    Summary summary = new Summary(n[8], n[9], n[10], n[11], n[12], n[13]);
     return new TierMark(
         n[0], (int) n[1], (int) n[2], n[3], n[4], (int) n[5], n[6], (int) n[7], summary);
   }

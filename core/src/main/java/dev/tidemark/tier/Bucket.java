@@ -29,9 +29,9 @@ public final class Bucket {
 
   /** A kind of request, with its own queues, so that one kind cannot hold up another. */
   public enum Lane {
-    READ(6),
-    INDEX(3),
-    SEARCH(2),
+    READ(8),
+    INDEX(4),
+    SEARCH(6),
     UPLOAD(3),
     DELETE(1),
     OWNER(1);
@@ -71,6 +71,7 @@ public final class Bucket {
   private final Map<Lane, LaneState> lanes = new EnumMap<>(Lane.class);
   private final BadObjects badObjects;
   private long nextWarningMs = Long.MIN_VALUE;
+  private long lookedUpMs = Long.MIN_VALUE;
   private boolean isStopped;
 
   Bucket(
@@ -129,6 +130,17 @@ public final class Bucket {
     state.running[queue]++;
   }
 
+  /** The tasks of a lane that have not finished. */
+  int backlog(Lane lane) {
+    LaneState state = lanes.get(lane);
+    return state == null ? 0 : Arrays.stream(state.running).sum();
+  }
+
+  /** Whether a listing, a footer or a search has arrived within that time. */
+  public boolean hasLookedUpWithin(long ms) {
+    return lookedUpMs > nowMs() - ms;
+  }
+
   private static int leastBusy(int[] running) {
     int best = 0;
     for (int i = 1; i < running.length; i++) {
@@ -139,6 +151,9 @@ public final class Bucket {
 
   /** A store that is full, or credentials that only read, fail writes while reads succeed. */
   private void onSuccess(Lane succeeded) {
+    if (succeeded == Lane.INDEX || succeeded == Lane.SEARCH) {
+      lookedUpMs = nowMs();
+    }
     lanes.forEach(
         (lane, state) -> {
           if (lane == succeeded || (lane != Lane.UPLOAD && lane != Lane.DELETE)) {

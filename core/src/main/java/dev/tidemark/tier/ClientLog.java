@@ -3,7 +3,6 @@ package dev.tidemark.tier;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.env.FileSlice;
-import dev.tidemark.env.Reply;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.VerifiedReads;
 import dev.tidemark.log.common.AbortedTxn;
@@ -93,7 +92,8 @@ public final class ClientLog {
     if (!isHistory(offset)) {
       return log.read(offset, maxBytes, atLeastOneBatch, endOffsetExclusive);
     }
-    if (offset >= endOffsetExclusive || (maxBytes < BatchHeader.SIZE && !atLeastOneBatch)) {
+    // Even without room in the response, the range is asked for: the next request needs it.
+    if (offset >= endOffsetExclusive) {
       return result(null, offset, offset);
     }
     List<Catalog.Span> spans = spansFrom(offset);
@@ -113,7 +113,7 @@ public final class ClientLog {
           ? read(span.endOffset(), maxBytes, atLeastOneBatch, endOffsetExclusive)
           : result(null, offset, offset);
     }
-    FileSlice slice = range.slice(batches);
+    FileSlice slice = range.slice(batches, downloads().nowMs());
     requireNonNull(tiers).badObjects().onRead(id, next, span.endOffset());
     if (batches.limit() == batches.capacity()) {
       Failures.runOrUndo(
@@ -206,24 +206,29 @@ public final class ClientLog {
       return new EpochEnd(mark.lastEpoch(), knownFrom); // spares a consumer at the end the bucket
     }
     int before = epoch;
+    Catalog.Span hole = null; // in which the epoch may end
     long endOffset = Math.min(knownFrom, mark.endOffset());
     for (Catalog.Span span : downloads().catalog(id, mark, endOffset).from(startOffset())) {
       RemoteObject object = span.object();
       if (span.startOffset() >= knownFrom) {
         break;
-      } else if (object != null
-          && object.lastEpoch() <= epoch
-          && object.endOffset() == span.endOffset()) {
+      } else if (object == null) {
+        hole = span;
+      } else if (object.lastEpoch() <= epoch && object.endOffset() == span.endOffset()) {
         before = object.lastEpoch();
-      } else if (object != null) {
+        hole = null;
+      } else {
         for (EpochStart start : epochsOf(span)) {
           if (start.epoch() > epoch) {
+            requirePresent(hole);
             return new EpochEnd(before, Math.min(knownFrom, start.startOffset()));
           }
           before = start.epoch();
+          hole = null;
         }
       }
     }
+    requirePresent(hole);
     return new EpochEnd(before, knownFrom);
   }
 
@@ -237,30 +242,28 @@ public final class ClientLog {
   }
 
   /**
-   * Searches the records that only the bucket has, in the background. The log must have history.
+   * Searches the records that only the bucket has, by timestamp. The log must have history.
    *
    * @param local what the same search has found in the local log, or null
-   * @return an action that cancels the search
    */
-  public Runnable search(
-      long timestampMs, @Nullable TimestampedOffset local, Reply<Optional<TimestampedOffset>> reply)
+  public Optional<TimestampedOffset> search(long timestampMs, @Nullable TimestampedOffset local)
       throws HistoryException {
-    HistorySearch search =
-        new HistorySearch(id, timestampMs, local, startOffset(), log.logStartOffset());
-    if (!search.mayFindBelow(mark.summary().newestMs())) {
-      reply.succeed(Optional.ofNullable(local));
-      return () -> {};
+    long localStart = log.logStartOffset();
+    var query = new HistorySearch.Query(id, timestampMs, local, startOffset(), localStart);
+    HistorySearch search = new HistorySearch(query);
+    if (localStart <= mark.endOffset() && !search.mayFindBelow(mark.newestMsBelow(localStart))) {
+      return Optional.ofNullable(local);
     }
-    Catalog.Span unused = spansFrom(log.logStartOffset() - 1).get(0);
+    List<Catalog.Span> unusedLast = spansFrom(localStart - 1); // loads them up to there
     List<Catalog.Span> spans = spansFrom(startOffset());
-    Catalog.Span hole = search.holeIn(spans);
-    if (hole != null) {
-      RemoteObject unusedObject = downloads().objectOf(id, mark, hole);
+    requirePresent(search.holeIn(spans));
+    return downloads().search(query, spans);
+  }
+
+  private void requirePresent(Catalog.@Nullable Span span) throws HistoryException {
+    if (span != null) {
+      RemoteObject unused = downloads().objectOf(id, mark, span);
     }
-    requireNonNull(tiers)
-        .bucket()
-        .run(Bucket.Lane.SEARCH, store -> search.run(store, spans), reply);
-    return search::cancel;
   }
 
   private Footer footerOf(Catalog.Span span) throws HistoryException {

@@ -4,8 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.common.LogId;
+import dev.tidemark.log.common.TimestampedOffset;
 import dev.tidemark.metadata.TierMark;
+import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /** What one data shard has read from the bucket. Each method that misses starts a download. */
@@ -15,6 +18,9 @@ public final class Downloads {
   /** A catalog with a hole is listed again after this time, since the object may be back. */
   private static final long RELIST_MS = 10_000;
 
+  private static final long RESULT_MS = 120_000;
+  private static final int BYTES_PER_SEARCH = 300;
+  private static final int MAX_SEARCHES = 4_096;
   private static final int MAX_WINDOW = 16;
   private static final int RANGES_PER_REQUEST = 4;
 
@@ -23,7 +29,9 @@ public final class Downloads {
   private final BadObjects badObjects;
   private final IndexCache<LogId, Catalog> catalogs;
   private final IndexCache<RemoteObject, Footer> footers;
+  private final IndexCache<HistorySearch.Query, Optional<TimestampedOffset>> searches;
   private final RangeCache ranges;
+  private final long maxBytes;
 
   Downloads(Shard shard, Bucket bucket, BadObjects badObjects, long maxBytes) {
     this.shard = shard;
@@ -32,12 +40,42 @@ public final class Downloads {
     this.catalogs =
         new IndexCache<>(shard, maxBytes / 4, one -> BYTES_PER_SPAN * (one.spans().size() + 4L));
     this.footers = new IndexCache<>(shard, maxBytes / 8, one -> 2L * one.size());
+    this.searches = new IndexCache<>(shard, maxBytes / 16, one -> BYTES_PER_SEARCH);
+    this.maxBytes = maxBytes;
     this.ranges = new RangeCache(shard, bucket, maxBytes);
   }
 
   /** A catalog that holds for the mark's offsets below {@code endOffset}. */
   public Catalog catalog(LogId log, TierMark mark, long endOffset) throws HistoryException {
     return catalog(log, mark, entry -> !requireNonNull(entry.peek()).holdsFor(mark, endOffset));
+  }
+
+  /**
+   * A catalog of the whole history, which is listed again from time to time while it has a hole.
+   */
+  public Catalog wholeCatalog(LogId log, TierMark mark) throws HistoryException {
+    Catalog catalog = catalog(log, mark, mark.endOffset());
+    return catalog.firstHoleFrom(mark.startOffset()) == null
+        ? catalog
+        : catalog(log, mark, entry -> entry.ageMs() >= RELIST_MS);
+  }
+
+  /** A search outlives its request, so a client that retries finds the result. */
+  Optional<TimestampedOffset> search(HistorySearch.Query query, List<Catalog.Span> spans)
+      throws HistoryException {
+    return searches
+        .entry(
+            query,
+            entry -> entry.ageMs() >= RESULT_MS,
+            reply -> {
+              if (bucket.backlog(Bucket.Lane.SEARCH) >= MAX_SEARCHES) {
+                reply.fail(new IOException("Too many searches by timestamp wait for the bucket."));
+              } else {
+                bucket.run(
+                    Bucket.Lane.SEARCH, store -> new HistorySearch(query).run(store, spans), reply);
+              }
+            })
+        .get();
   }
 
   private Catalog catalog(LogId log, TierMark mark, Predicate<Download<Catalog>> isOutdated)
@@ -52,6 +90,15 @@ public final class Downloads {
                     store -> Catalog.of(mark, RemoteObject.list(store, log)),
                     reply))
         .get();
+  }
+
+  /** The most history in one response, so that a client which stops reading leaves room. */
+  public int maxResponseBytes() {
+    return (int) Math.min(Integer.MAX_VALUE, maxBytes / 4);
+  }
+
+  long nowMs() {
+    return shard.clock().monotonicMs();
   }
 
   /** Saves the leader a listing after its own upload. */

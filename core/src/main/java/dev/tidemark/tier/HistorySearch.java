@@ -22,20 +22,21 @@ final class HistorySearch {
   private final long startOffset;
   private final long endOffset;
   private @Nullable TimestampedOffset best;
-  private volatile boolean isCanceled;
 
   /** {@code local} is the result in the records from {@code endOffset} on. */
-  HistorySearch(
+  record Query(
       LogId log,
       long timestampMs,
       @Nullable TimestampedOffset local,
       long startOffset,
-      long endOffset) {
-    this.log = log;
-    this.timestampMs = timestampMs;
-    this.best = local;
-    this.startOffset = startOffset;
-    this.endOffset = endOffset;
+      long endOffset) {}
+
+  HistorySearch(Query query) {
+    this.log = query.log;
+    this.timestampMs = query.timestampMs;
+    this.best = query.local;
+    this.startOffset = query.startOffset;
+    this.endOffset = query.endOffset;
   }
 
   private boolean wantsMax() {
@@ -64,21 +65,18 @@ final class HistorySearch {
     Catalog.Span hole = null;
     for (Catalog.Span span : spans) {
       RemoteObject object = span.object();
-      if (span.startOffset() >= endOffset || wantsMax()) {
+      if (span.startOffset() >= endOffset) {
         break;
       } else if (object == null) {
         hole = span;
-      } else if (object.maxTimestampMs() >= timestampMs) {
-        break;
-      } else {
+      } else if (!wantsMax()) {
+        if (object.maxTimestampMs() >= timestampMs) {
+          break;
+        }
         hole = null;
       }
     }
     return hole;
-  }
-
-  void cancel() {
-    isCanceled = true;
   }
 
   Optional<TimestampedOffset> run(ClusterStore store, List<Catalog.Span> spans) throws IOException {
@@ -90,7 +88,7 @@ final class HistorySearch {
     }
     for (Catalog.Span span : candidates) {
       RemoteObject object = requireNonNull(span.object());
-      if (!isCanceled && mayImprove(object.maxTimestampMs(), span.startOffset())) {
+      if (mayImprove(object.maxTimestampMs(), span.startOffset())) {
         search(store, object, Math.min(endOffset, span.endOffset()));
       }
     }
@@ -112,7 +110,7 @@ final class HistorySearch {
       candidates.sort(Comparator.comparingLong(one -> -one.range.maxTimestampMs()));
     }
     for (Candidate one : candidates) {
-      if (!isCanceled && mayImprove(one.range.maxTimestampMs(), one.startOffset)) {
+      if (mayImprove(one.range.maxTimestampMs(), one.startOffset)) {
         byte[] content = Footer.download(store, log, object, List.of(one.range)).get(0);
         scan(ByteBuffer.wrap(content), end);
       }

@@ -10,7 +10,10 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 
-/** Keeps catalogs or footers while they are used, within a budget. Owned by the data shard. */
+/**
+ * Keeps catalogs, footers or search results while they are used, within a budget. Owned by the data
+ * shard.
+ */
 final class IndexCache<K, V> {
   /** An entry that was used this recently stays even above the budget, or no read could finish. */
   private static final long PINNED_MS = 2_000;
@@ -64,7 +67,9 @@ final class IndexCache<K, V> {
     long bytes = entries.values().stream().mapToLong(this::bytesOf).sum();
     for (Iterator<Download<V>> oldest = entries.values().iterator(); oldest.hasNext(); ) {
       Download<V> entry = oldest.next();
-      if (entry.isDone() && entry.idleMs() >= (bytes > maxBytes ? PINNED_MS : MAX_IDLE_MS)) {
+      if (entry.isDone()
+          && entry.idleMs()
+              >= (bytes > maxBytes || entry.peek() == null ? PINNED_MS : MAX_IDLE_MS)) {
         bytes -= bytesOf(entry);
         oldest.remove();
       }

@@ -6,12 +6,13 @@ import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
 import dev.tidemark.log.common.LogId;
 import dev.tidemark.shard.Failures;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,9 @@ final class RangeCache {
   /** A reader that is still there asks again within this time, or waits for the range. */
   private static final long WANTED_MS = 1_000;
 
+  /** A response that is unsent for this long gives way to readers that wait. */
+  private static final long STALLED_MS = 10_000;
+
   private static final long MAX_IDLE_MS = 30_000;
 
   /** Slices are released on any thread, so room is found by polling. */
@@ -39,7 +43,7 @@ final class RangeCache {
     private final RemoteObject object;
     private final Footer.Range range;
     private final Download<byte[]> content;
-    private final AtomicInteger slices = new AtomicInteger();
+    private final List<HeapSlice> slices = new ArrayList<>(1);
     private boolean isServed;
 
     /** How many ranges to read ahead of this one. It grows while a reader keeps up. */
@@ -56,15 +60,28 @@ final class RangeCache {
       return ByteBuffer.wrap(content.get());
     }
 
-    /** Keeps the range within the budget until the slice is released. */
-    FileSlice slice(ByteBuffer part) {
+    /** Keeps the range within the budget until the slice is released or has stalled. */
+    FileSlice slice(ByteBuffer part, long nowMs) {
       isServed = part.limit() == range.bytes();
-      slices.incrementAndGet();
-      return new HeapSlice(part.slice(), slices::decrementAndGet);
+      slices.removeIf(slice -> slice.bytes == null);
+      HeapSlice slice = new HeapSlice(part.slice(), nowMs);
+      slices.add(slice);
+      return slice;
     }
 
-    private boolean mayBeEvicted() {
-      return content.isDone() && slices.get() == 0 && (isServed || content.idleMs() >= PINNED_MS);
+    private boolean mayBeEvicted(long nowMs) {
+      return content.isDone()
+          && (isServed || content.idleMs() >= PINNED_MS)
+          && slices.stream().allMatch(one -> one.bytes == null || nowMs - one.madeMs >= STALLED_MS);
+    }
+
+    private boolean isSent() {
+      return slices.stream().allMatch(slice -> slice.bytes == null);
+    }
+
+    /** Whether reading ahead may take its place. */
+    private boolean isSpent() {
+      return isSent() && (isServed || content.idleMs() >= STALLED_MS);
     }
 
     private Key key() {
@@ -72,22 +89,37 @@ final class RangeCache {
     }
   }
 
-  private record HeapSlice(ByteBuffer bytes, Runnable onRelease) implements FileSlice {
-    @Override
-    public int length() {
-      return bytes.limit();
+  /** A read after an eviction fails, which closes the connection that has not taken it. */
+  private static final class HeapSlice implements FileSlice {
+    private final int length;
+    private final long madeMs;
+    private volatile @Nullable ByteBuffer bytes;
+
+    HeapSlice(ByteBuffer bytes, long madeMs) {
+      this.length = bytes.limit();
+      this.madeMs = madeMs;
+      this.bytes = bytes;
     }
 
     @Override
-    public int read(ByteBuffer target, int offset) {
-      int count = Math.max(0, Math.min(target.remaining(), length() - offset));
-      target.put(bytes.slice(Math.min(offset, length()), count));
+    public int length() {
+      return length;
+    }
+
+    @Override
+    public int read(ByteBuffer target, int offset) throws IOException {
+      ByteBuffer source = bytes;
+      if (source == null) {
+        throw new IOException("the client has not read its history, and others need the memory");
+      }
+      int count = Math.max(0, Math.min(target.remaining(), length - offset));
+      target.put(source.slice(Math.min(offset, length), count));
       return count;
     }
 
     @Override
     public void release() {
-      onRelease.run();
+      bytes = null;
     }
   }
 
@@ -132,7 +164,7 @@ final class RangeCache {
    */
   boolean readAhead(LogId log, RemoteObject object, List<Footer.Range> ranges) {
     long total = ranges.stream().mapToLong(Footer.Range::bytes).sum();
-    if (!waiting.isEmpty() || !makeRoom(total, maxBytes * 3 / 4, entry -> entry.isServed)) {
+    if (!waiting.isEmpty() || !makeRoom(total, maxBytes * 3 / 4, Entry::isSpent)) {
       return false;
     }
     start(ranges.stream().map(range -> new Entry(log, object, range, shard)).toList());
@@ -163,27 +195,25 @@ final class RangeCache {
         start(List.of(entry));
       }
     }
-    boolean unused = makeRoom(0, 0, entry -> entry.content.idleMs() >= MAX_IDLE_MS);
+    boolean unused =
+        makeRoom(0, 0, entry -> entry.isSent() && entry.content.idleMs() >= MAX_IDLE_MS);
     if (!waiting.isEmpty() || !started.isEmpty()) {
       schedule(waiting.isEmpty() ? MAX_IDLE_MS : POLL_MS);
     }
   }
 
   private boolean makeRoom(long needed, long limit, Predicate<Entry> isCandidate) {
+    long nowMs = shard.clock().monotonicMs();
     Iterator<Entry> oldest = started.values().iterator();
     while (bytes + needed > limit && oldest.hasNext()) {
       Entry entry = oldest.next();
-      if (entry.mayBeEvicted() && (isCandidate.test(entry) || isAbandoned(entry, limit))) {
+      if (entry.mayBeEvicted(nowMs) && isCandidate.test(entry)) {
+        entry.slices.forEach(HeapSlice::release);
         oldest.remove();
         bytes -= entry.range.bytes();
       }
     }
     return bytes + needed <= limit;
-  }
-
-  /** Without this, what a departed reader left would keep others from reading ahead. */
-  private static boolean isAbandoned(Entry entry, long limit) {
-    return limit > 0 && entry.content.idleMs() >= 5 * PINNED_MS;
   }
 
   private void start(List<Entry> entries) {

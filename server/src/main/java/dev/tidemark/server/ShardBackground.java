@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ShardBackground implements Background {
   /** The most requests that one shard has in flight to the bucket of tiered storage. */
-  public static final int REMOTE_THREADS = 16;
+  public static final int REMOTE_THREADS = 24;
 
   private static final Logger LOG = LoggerFactory.getLogger(ShardBackground.class);
 

@@ -1,5 +1,6 @@
 package dev.tidemark.sim;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.metadata.RemoteKeys;
@@ -17,10 +18,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /** A cluster with a bucket, and a topic {@code t} whose records leave the disks at once. */
 abstract class TieredFixture {
@@ -70,6 +74,18 @@ abstract class TieredFixture {
     values.forEach(value -> LinkedClusters.write(to, T, value));
     to.runForMs(SETTLE_MS);
     return values;
+  }
+
+  long wallMs() {
+    return cluster.broker(1).machine().clock().wallMs();
+  }
+
+  /** Like {@link #write}, with current timestamps and without a wait. */
+  void writeNow(int from, int count) {
+    for (String value : values(from, count)) {
+      var record = new SimpleRecord(wallMs(), value.getBytes(UTF_8));
+      cluster.produceAll(1, T, MemoryRecords.withRecords(Compression.NONE, record));
+    }
   }
 
   static List<String> values(int from, int count) {

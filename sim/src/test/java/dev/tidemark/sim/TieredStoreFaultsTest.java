@@ -2,12 +2,15 @@ package dev.tidemark.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.metadata.RemoteKeys;
 import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.tier.BucketStatus;
 import dev.tidemark.tier.RemoteObject;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -132,6 +135,97 @@ class TieredStoreFaultsTest extends TieredFixture {
     assertThat(bucket().objects()).isEmpty();
     assertThat(localStart(cluster)).isLessThanOrEqualTo(60);
     assertThat(tiers().bucketStatus().state()).isEqualTo(BucketStatus.State.UNCLAIMED);
+  }
+
+  private void useWrongBucket(long forMs, Runnable meanwhile) {
+    Map<String, byte[]> right = new TreeMap<>(bucket().objects());
+    bucket().objects().clear();
+    cluster.runForMs(1_000);
+    meanwhile.run();
+    cluster.runForMs(forMs);
+    bucket().objects().putAll(right);
+    cluster.runForMs(30_000);
+  }
+
+  @Test
+  void theListingOfAWrongBucketExpiresNothing() throws IOException {
+    start(Map.of(), "retention.ms", "100000");
+    writeNow(0, 40);
+    cluster.runForMs(90_000);
+    writeNow(40, 200);
+    cluster.runForMs(3_000);
+
+    useWrongBucket(10_000, () -> {});
+
+    assertThat(markIn(cluster).startOffset()).isBetween(1L, 40L);
+    assertThat(readFrom(cluster, 40)).isEqualTo(values(40, 200));
+  }
+
+  @Test
+  void theListingOfAWrongBucketLeavesSizesAndTimestampsAlone() throws IOException {
+    start(Map.of(), "retention.ms", "604800000");
+    long firstMs = wallMs();
+    writeNow(0, 120);
+    cluster.runForMs(3_000);
+    long bytes = status().remoteBytes();
+
+    useWrongBucket(2_000, () -> deleteBelow(cluster, 1));
+
+    assertThat(cluster.offset(1, T, firstMs)).isEqualTo(1L);
+    assertThat(status().remoteBytes()).isEqualTo(bytes);
+  }
+
+  @Test
+  void aWrongBucketCannotBeClaimed() throws IOException {
+    start(Map.of());
+    write(cluster, 0, 60);
+
+    useWrongBucket(
+        2_000,
+        () -> cluster.configure(ConfigResource.Type.BROKER, "", RemoteKeys.CLAIM, "a-mistake"));
+
+    assertThat(tiers().bucketStatus().claimFailure()).contains("may be the wrong bucket");
+    assertThat(readFrom(cluster, 0)).isEqualTo(values(0, 60));
+  }
+
+  @Test
+  void aRecentTimestampNeedsNoStore() throws IOException {
+    start(Map.of(), "local.retention.bytes", "6000");
+    writeNow(0, 200);
+    cluster.runForMs(3_000);
+    long recentMs = wallMs();
+    writeNow(200, 50);
+    cluster.runForMs(3_000);
+    assertThat(localStart(cluster)).isBetween(1L, 190L);
+    assertThat(markIn(cluster).endOffset()).isGreaterThan(200);
+
+    bucket().setPercentFailures(100);
+
+    assertThat(cluster.offset(1, T, recentMs)).isEqualTo(200L);
+  }
+
+  @Test
+  void aSearchOutlivesItsRequest() throws IOException {
+    start(Map.of());
+    long firstMs = wallMs();
+    writeNow(0, 100);
+    cluster.runForMs(3_000);
+    cluster.broker(1).machine().delayRemoteTasks(() -> 11_000);
+
+    assertThat(cluster.offset(1, T, firstMs)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
+    assertThat(new TwinTopic(cluster.cluster(), T).listOffset(firstMs).offset()).isZero();
+  }
+
+  @Test
+  void aSearchDoesNotSkipAMissingObject() throws IOException {
+    start(Map.of());
+    writeNow(0, 150);
+    cluster.runForMs(3_000);
+    String key = objectKeys().get(2);
+    bucket().objects().remove(key);
+
+    assertThat(cluster.offset(1, T, objectOf(key).maxTimestampMs()))
+        .isEqualTo(Errors.KAFKA_STORAGE_ERROR);
   }
 
   @Test

@@ -1,13 +1,17 @@
 package dev.tidemark.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.tidemark.env.FileSlice;
 import dev.tidemark.metadata.RemoteKeys;
 import dev.tidemark.protocol.AdminErrors;
 import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.sim.load.PartitionFetch;
 import dev.tidemark.sim.load.Requests;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,10 +25,13 @@ import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 
 /** The configs of tiered topics, and their readers beyond plain consumers. */
@@ -93,6 +100,84 @@ class TieredTopicsTest extends TieredFixture {
 
     assertThat(objectKeys()).isEqualTo(before);
     assertThat(readFrom(cluster, 0)).isEqualTo(values(0, 120));
+  }
+
+  @Test
+  void noLocalBytesMakeNoTinyObjects() throws IOException {
+    start(
+        Map.of("tidemark.remote.object.bytes", "1000000"),
+        "local.retention.bytes",
+        "0",
+        "internal.segment.bytes",
+        "1000000");
+
+    write(cluster, 0, 100);
+
+    assertThat(objectKeys()).isEmpty();
+  }
+
+  @Test
+  void aClusterDefaultDoesNotCompactATieredTopic() throws IOException {
+    start(Map.of());
+    write(cluster, 0, 60);
+
+    cluster.configure(ConfigResource.Type.BROKER, "", "log.cleanup.policy", "compact");
+    cluster.runForMs(1_000);
+
+    assertThat(LinkedClusters.write(cluster, T, "no key")).isNotEqualTo(Errors.INVALID_RECORD);
+    assertThat(deleteBelow(cluster, 10)).isEqualTo(Errors.NONE);
+  }
+
+  @Test
+  void aSearchOfManyPartitionsMayTakeLongWhileTheStoreResponds() throws IOException {
+    int partitions = 100;
+    cluster = new ClusterDriver(1, 1, BUCKET);
+    cluster.create(T, partitions, List.of(1), tiered());
+    var search = new ListOffsetsRequestData.ListOffsetsTopic().setName(T);
+    for (int i = 0; i < 2 * partitions; i++) {
+      var batch = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(5, new byte[800]));
+      cluster.awaitResult(cluster.produce(1, Requests.produce(T, i % partitions, -1, batch)));
+    }
+    IntStream.range(0, partitions)
+        .forEach(
+            i ->
+                search
+                    .partitions()
+                    .add(new ListOffsetsRequestData.ListOffsetsPartition().setPartitionIndex(i)));
+    cluster.runForMs(SETTLE_MS);
+    cluster.broker(1).machine().delayRemoteTasks(() -> 300);
+
+    var request = new ListOffsetsRequestData().setReplicaId(-1).setTopics(List.of(search));
+    var response =
+        cluster.cluster().call(1, ApiKeys.LIST_OFFSETS, 7, request, ListOffsetsResponseData.class);
+
+    assertThat(response.topics().get(0).partitions())
+        .hasSize(partitions)
+        .allMatch(one -> one.offset() == 0);
+  }
+
+  @Test
+  void aResponseThatIsNeverSentGivesWayToOtherReaders() throws IOException {
+    start(Map.of("tidemark.remote.cache.bytes", "1"));
+    write(cluster, 0, 60);
+    assertThat(fetch(cluster, 0).values()).isNotEmpty();
+    List<FileSlice> unsent = new ArrayList<>();
+    cluster
+        .broker(1)
+        .onDataShard(
+            () ->
+                unsent.add(
+                    Assertions.assertDoesNotThrow(
+                        () ->
+                            tiers()
+                                .clientLog(cluster.leader(1, T))
+                                .read(0, 1_000, true, 60)
+                                .slice())));
+    cluster.await(() -> !unsent.isEmpty());
+
+    assertThat(readFrom(cluster, 30)).isEqualTo(values(30, 30));
+    assertThatThrownBy(() -> unsent.get(0).read(ByteBuffer.allocate(1), 0))
+        .hasMessageContaining("has not read");
   }
 
   @Test

@@ -197,16 +197,16 @@ public final class LogConfig implements Cloneable {
 
   /** cleanup.policy contains delete. */
   public boolean delete() {
-    return delete;
+    return delete || (compact && isTiered());
   }
 
   public LogConfig withDelete(boolean value) {
     return with(s -> s.delete = value);
   }
 
-  /** cleanup.policy contains compact. */
+  /** cleanup.policy contains compact. A broker's default of compact is delete to a tiered topic. */
   public boolean compact() {
-    return compact;
+    return compact && !isTiered();
   }
 
   public LogConfig withCompact(boolean value) {

@@ -47,6 +47,7 @@ final class FetchAttempt {
   private @Nullable HistoryException awaited; // by the partition that was just read
   private int bytesLeft;
   private int bytes;
+  private int historyBytes;
   private boolean respondNow;
   private boolean needsLease;
   private boolean hasUnprovenLeader;
@@ -214,6 +215,10 @@ final class FetchAttempt {
     }
     long end = reader.readCommitted() ? lastStableOffset : partition.highWatermark();
     int limit = Math.min(requested.maxBytes(), bytesLeft);
+    boolean isHistory = log.isHistory(requested.fetchOffset());
+    if (isHistory) {
+      limit = Math.min(limit, partitions.tiers().downloads().maxResponseBytes() - historyBytes);
+    }
     LogRead read = log.read(requested.fetchOffset(), limit, mayExceed && bytes == 0, end);
     data.setLogStartOffset(log.startOffset())
         .setAbortedTransactions(reader.readCommitted() ? abortedIn(read, log) : null);
@@ -224,6 +229,7 @@ final class FetchAttempt {
       data.setRecords(ReceivedRequest.NO_RECORDS);
     } else {
       bytes += read.length();
+      historyBytes += isHistory ? read.length() : 0;
       bytesLeft = Math.max(0, bytesLeft - read.length());
       data.setRecords(new FileRecords(read.slice()));
     }

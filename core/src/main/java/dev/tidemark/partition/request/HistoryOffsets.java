@@ -1,13 +1,11 @@
 package dev.tidemark.partition.request;
 
-import dev.tidemark.env.Reply;
 import dev.tidemark.env.Timers;
 import dev.tidemark.log.common.TimestampedOffset;
 import dev.tidemark.metadata.TierMark;
 import dev.tidemark.partition.Partitions;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.tier.ClientLog;
-import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.jspecify.annotations.Nullable;
@@ -51,14 +49,13 @@ final class HistoryOffsets {
 
   private void withEpoch(
       PartitionReplica replica, long offset, Consumer<@Nullable TimestampedOffset> done) {
-    HistoryWait.start(
-        timers,
-        partitions.tiers().bucket().trouble() == null ? EPOCH_TIMEOUT_MS : 0,
-        wait -> {
-          int epoch = partitions.clientLog(replica).epochForOffset(offset);
-          wait.complete(() -> done.accept(new TimestampedOffset(-1, offset, epoch)));
-        },
-        () -> done.accept(new TimestampedOffset(-1, offset, -1)));
+    new HistoryWait<>(
+            timers,
+            partitions,
+            () -> partitions.clientLog(replica).epochForOffset(offset),
+            epoch -> done.accept(new TimestampedOffset(-1, offset, epoch)),
+            () -> done.accept(new TimestampedOffset(-1, offset, -1)))
+        .start(partitions.tiers().bucket().trouble() == null ? EPOCH_TIMEOUT_MS : 0);
   }
 
   private void search(
@@ -66,23 +63,17 @@ final class HistoryOffsets {
       long timestampMs,
       TimestampedOffset local,
       Consumer<@Nullable TimestampedOffset> done) {
-    HistoryWait.start(
-        timers,
-        HistoryWait.TIMEOUT_MS,
-        wait -> {
-          ClientLog log = partitions.clientLog(replica);
-          if (replica.isStopped()) {
-            wait.giveUp();
-          } else if (!log.hasHistory()) {
-            wait.complete(() -> done.accept(local));
-          } else {
-            Reply<Optional<TimestampedOffset>> reply =
-                Reply.of(
-                    found -> wait.complete(() -> done.accept(found.orElse(local))),
-                    failure -> wait.giveUp());
-            wait.await(log.search(timestampMs, local.offset() < 0 ? null : local, reply));
-          }
-        },
-        () -> done.accept(null));
+    new HistoryWait<>(
+            timers,
+            partitions,
+            () -> {
+              ClientLog log = partitions.clientLog(replica);
+              return replica.isStopped() || !log.hasHistory()
+                  ? local
+                  : log.search(timestampMs, local.offset() < 0 ? null : local).orElse(local);
+            },
+            found -> done.accept(replica.isStopped() ? null : found),
+            () -> done.accept(null))
+        .start(HistoryWait.MAX_WAIT_MS);
   }
 }

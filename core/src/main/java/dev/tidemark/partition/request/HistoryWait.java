@@ -1,73 +1,92 @@
 package dev.tidemark.partition.request;
 
 import dev.tidemark.env.Timers;
+import dev.tidemark.partition.Partitions;
 import dev.tidemark.tier.HistoryException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Repeats a lookup that needs the bucket until it has a result. A waiting request blocks its
- * connection, so the lookup fails soon. Its downloads go on, and the client's retry finds them.
+ * connection, so the lookup fails soon if the store is silent. Its downloads go on, and the
+ * client's retry finds them.
  */
-final class HistoryWait {
-  static final long TIMEOUT_MS = 5_000;
+final class HistoryWait<T> {
+  /** Below the 30 s after which clients give up a request. */
+  static final long MAX_WAIT_MS = 25_000;
 
-  interface Lookup {
-    /** Calls {@link HistoryWait#complete}, now or later, unless it throws. */
-    void run(HistoryWait wait) throws HistoryException;
+  private static final long MAX_SILENCE_MS = 5_000;
+
+  interface Lookup<T> {
+    T run() throws HistoryException;
   }
 
   private final Timers timers;
-  private final long timeoutMs;
-  private final Lookup lookup;
+  private final Partitions partitions;
+  private final Lookup<T> lookup;
+  private final Consumer<T> done;
   private final Runnable onUnavailable;
+  private long leftMs;
   private Timers.@Nullable Timer timeout;
-  private Runnable cancelStep = () -> {};
-  private boolean isDone;
+  private Runnable cancelWait = () -> {};
 
-  private HistoryWait(Timers timers, long timeoutMs, Lookup lookup, Runnable onUnavailable) {
+  HistoryWait(
+      Timers timers,
+      Partitions partitions,
+      Lookup<T> lookup,
+      Consumer<T> done,
+      Runnable onUnavailable) {
     this.timers = timers;
-    this.timeoutMs = timeoutMs;
+    this.partitions = partitions;
     this.lookup = lookup;
+    this.done = done;
     this.onUnavailable = onUnavailable;
   }
 
-  static void start(Timers timers, long timeoutMs, Lookup lookup, Runnable onUnavailable) {
-    new HistoryWait(timers, timeoutMs, lookup, onUnavailable).attempt();
+  /** Runs one of the two callbacks, perhaps at once. */
+  void start(long maxWaitMs) {
+    leftMs = maxWaitMs;
+    attempt();
   }
 
   private void attempt() {
+    T result;
     try {
-      lookup.run(this);
+      result = lookup.run();
     } catch (HistoryException e) {
-      if (e.isPending() && timeoutMs > 0) {
-        await(e.whenWorthRetrying(this::attempt));
-      } else {
-        giveUp();
+      if (!e.isPending() || (timeout == null && leftMs == 0)) {
+        finish(onUnavailable);
+        return;
       }
-    }
-  }
-
-  /** The lookup goes on in the background, until {@code cancel} runs. */
-  void await(Runnable cancel) {
-    cancelStep = cancel;
-    if (timeout == null && !isDone) {
-      timeout = timers.schedule(timeoutMs, this::giveUp);
-    }
-  }
-
-  void giveUp() {
-    cancelStep.run();
-    complete(onUnavailable);
-  }
-
-  /** Runs {@code respond}, unless the request has its response already. */
-  void complete(Runnable respond) {
-    if (!isDone) {
-      isDone = true;
-      if (timeout != null) {
-        timeout.cancel();
+      cancelWait = e.whenWorthRetrying(this::attempt);
+      if (timeout == null) {
+        waitMore();
       }
-      respond.run();
+      return;
     }
+    finish(() -> done.accept(result));
+  }
+
+  private void waitMore() {
+    long delayMs = Math.min(leftMs, MAX_SILENCE_MS);
+    leftMs -= delayMs;
+    timeout = timers.schedule(delayMs, this::onTimeout);
+  }
+
+  /** A request for many partitions takes long even with a healthy store. */
+  private void onTimeout() {
+    if (leftMs > 0 && partitions.tiers().bucket().hasLookedUpWithin(MAX_SILENCE_MS)) {
+      waitMore();
+    } else {
+      finish(onUnavailable);
+    }
+  }
+
+  private void finish(Runnable respond) {
+    cancelWait.run();
+    if (timeout != null) {
+      timeout.cancel();
+    }
+    respond.run();
   }
 }

@@ -81,24 +81,18 @@ final class OffsetLookups {
     }
   }
 
-  private interface EpochLookup {
-    EpochEndOffset run() throws HistoryException;
-  }
-
   private void respond(
-      OffsetForLeaderPartition requested, EpochLookup lookup, Consumer<EpochEndOffset> done) {
-    HistoryWait.start(
-        timers,
-        HistoryWait.TIMEOUT_MS,
-        wait -> {
-          EpochEndOffset end = lookup.run();
-          wait.complete(() -> done.accept(end));
-        },
+      OffsetForLeaderPartition requested,
+      HistoryWait.Lookup<EpochEndOffset> lookup,
+      Consumer<EpochEndOffset> done) {
+    Runnable onUnavailable =
         () ->
             done.accept(
                 new EpochEndOffset()
                     .setPartition(requested.partition())
-                    .setErrorCode(Errors.KAFKA_STORAGE_ERROR.code())));
+                    .setErrorCode(Errors.KAFKA_STORAGE_ERROR.code()));
+    new HistoryWait<>(timers, partitions, lookup, done, onUnavailable)
+        .start(HistoryWait.MAX_WAIT_MS);
   }
 
   private EpochEndOffset epochEnd(

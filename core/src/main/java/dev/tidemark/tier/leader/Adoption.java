@@ -39,6 +39,7 @@ record Adoption(@Nullable TierMark mark, @Nullable String note) {
           return refused(log, localStart, "its newest objects are of another branch than its log");
         }
         mark = mark.endingAt(end, epoch, head == null ? tips.get(0).id() : head.id());
+        mark = mark.withSummary(mark.summary().recounted(Catalog.of(mark, listed).summaryFrom(0)));
       }
     }
     long start = mark.isEmpty() ? localStart : firstStored(Catalog.of(mark, listed), localStart);

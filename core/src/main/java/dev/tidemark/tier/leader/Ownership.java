@@ -33,11 +33,9 @@ final class Ownership {
       return token.hashCode();
     }
 
-    /** Deletes objects, after another look at the owner. Blocks. */
+    /** Deletes listed objects, and throws if the listing may be of another bucket. Blocks. */
     void deleteAll(ClusterStore store, List<String> keys) throws IOException {
-      if (keys.isEmpty()) {
-        return;
-      }
+
       OwnerObject owner = OwnerObject.read(store);
       if (owner == null || !owner.token().equals(token)) {
         throw new IOException("Nothing is deleted, since the bucket has another owner by now.");
@@ -123,7 +121,7 @@ final class Ownership {
     }
   }
 
-  private boolean hasHistory() {
+  boolean hasHistory() {
     return TierMarks.topics(view.image()).stream()
         .flatMap(topic -> TierMarks.of(view.image(), topic).values().stream())
         .anyMatch(mark -> !mark.isEmpty());

@@ -83,11 +83,12 @@ final class Steward {
     TierMarks.Owner before = TierMarks.owner(view.image());
     OwnerObject own = context.ownership().active(token);
     long nowMs = clock.wallMs();
+    boolean hasHistory = context.ownership().hasHistory();
     tiers
         .bucket()
         .run(
             Bucket.Lane.OWNER,
-            store -> claim(store, before.token(), own, nowMs),
+            store -> claim(store, before.token(), own, hasHistory, nowMs),
             Reply.of(
                 outcome -> onClaimed(before, token, outcome),
                 failure ->
@@ -98,7 +99,8 @@ final class Steward {
 
   private record Outcome(String token, String failure) {}
 
-  private static Outcome claim(ClusterStore store, String held, OwnerObject own, long nowMs)
+  private static Outcome claim(
+      ClusterStore store, String held, OwnerObject own, boolean hasHistory, long nowMs)
       throws IOException {
     OwnerObject found = OwnerObject.read(store);
     if (found != null && found.token().equals(held)) {
@@ -110,7 +112,15 @@ final class Steward {
           "Another cluster still uses the bucket. Stop it, and claim again in %d s."
               .formatted((found.activeUntilMs() - nowMs) / 1_000 + 1));
     }
-    store.list(OwnerObject.KEY, key -> false);
+    List<String> other = new ArrayList<>();
+    store.list("", key -> key.equals(OwnerObject.KEY) || !other.add(key));
+    if (hasHistory && other.isEmpty()) {
+      // The leaders would give up their whole history.
+      return new Outcome(
+          held,
+          "%s has none of this cluster's history, so it may be the wrong bucket. If the history is lost, delete its records first."
+              .formatted(store.url()));
+    }
     store.put(OwnerObject.KEY, own.content());
     return new Outcome(own.token(), "");
   }

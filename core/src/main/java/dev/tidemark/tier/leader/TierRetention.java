@@ -11,6 +11,7 @@ import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.ReplicaRetention;
 import dev.tidemark.tier.Catalog;
 import dev.tidemark.tier.HistoryException;
+import dev.tidemark.tier.MarkUpdates;
 import dev.tidemark.tier.RemoteObject;
 import java.io.IOException;
 
@@ -79,8 +80,18 @@ final class TierRetention {
     offset = Math.min(offset, leader.highWatermark());
     if (offset > log.logStartOffset()) {
       Probe.TIER_LOCAL_START_RAISED.reached();
-      ReplicaRetention.expireBelow(leader, offset);
+      long from = log.logStartOffset();
+      long to = offset;
+      long newestMs = new SegmentAges(log).newestMsBelow(to);
+      ReplicaRetention.expireBelow(leader, to);
       ReplicaRetention.apply(leader, false);
+      if (!mark.cooled(from, to, newestMs).equals(mark)) {
+        change(
+            current ->
+                current.generation() == mark.generation()
+                    ? current.cooled(from, to, newestMs)
+                    : null);
+      }
     }
   }
 
@@ -144,7 +155,7 @@ final class TierRetention {
   private boolean expireObjects(TierMark mark, boolean applies) throws IOException {
     Catalog catalog;
     try {
-      catalog = context.tiers().downloads().catalog(log.id(), mark, mark.endOffset());
+      catalog = context.tiers().downloads().wholeCatalog(log.id(), mark);
     } catch (HistoryException e) {
       if (e.isPending() && !awaitsCatalog) {
         awaitsCatalog = true;
@@ -165,7 +176,13 @@ final class TierRetention {
         offset = span.endOffset();
       }
     }
-    return commit(mark, mark.startingAt(offset).withSummary(catalog.summaryFrom(offset)));
+    TierMark next = mark.startingAt(offset);
+    // A listing with a hole may be of the wrong bucket, and says nothing about what it lacks.
+    return commit(
+        mark,
+        next.isEmpty() || catalog.firstHoleFrom(offset) != null
+            ? next
+            : next.withSummary(next.summary().recounted(catalog.summaryFrom(offset))));
   }
 
   private void onCatalog() {
@@ -177,17 +194,21 @@ final class TierRetention {
     if (next.equals(base)) {
       return false;
     }
+    change(current -> current.equals(base) ? next : null);
+    return true;
+  }
+
+  private void change(MarkUpdates.Change change) {
     context
         .tiers()
         .updates()
         .change(
             leader,
-            current -> current.equals(base) ? next : null,
+            change,
             isSettled -> {
               if (isSettled) {
                 onProgress.run();
               }
             });
-    return true;
   }
 }
