@@ -58,6 +58,7 @@ import dev.tidemark.shard.ShardCalls;
 import dev.tidemark.share.ShareContext;
 import dev.tidemark.share.SharePartitions;
 import dev.tidemark.share.ShareStats;
+import dev.tidemark.tier.Overdraft;
 import dev.tidemark.tier.Tiers;
 import dev.tidemark.tier.leader.TierUpkeep;
 import java.util.List;
@@ -106,6 +107,7 @@ final class DataShard {
       SharedThrottles throttles,
       LinkQuotas linkQuotas,
       ObjectStores stores,
+      Overdraft overdraft,
       List<Directory> restored,
       Supplier<Handlers> services,
       Consumer<String> fatalErrorHandler) {}
@@ -256,6 +258,7 @@ final class DataShard {
             node.membership.clusterId(),
             node.stores,
             new EffectiveConfigs(config.nodeId(), config.texts()),
+            node.overdraft,
             (request, timeoutMs, handler) ->
                 controller.send(
                     ApiKeys.ALTER_PARTITION,

@@ -17,6 +17,7 @@ import dev.tidemark.quota.ClientQuotas;
 import dev.tidemark.replica.fetch.QuotaWindow;
 import dev.tidemark.replication.SharedThrottles;
 import dev.tidemark.shard.ShardCalls;
+import dev.tidemark.tier.Overdraft;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -150,6 +151,7 @@ final class DataShards {
             new SharedThrottles(window, config.texts()),
             new LinkQuotas(window),
             dialers.stores(),
+            new Overdraft(),
             restored,
             this::services,
             fatalErrorHandler);

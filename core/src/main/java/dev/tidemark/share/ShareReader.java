@@ -200,6 +200,11 @@ final class ShareReader {
       throws IOException, LogOffsetOutOfRangeException {
     ClientLog log = log();
     long limit = Math.min(end, offset + maxRecords);
+    if (limit < end && log.isHistory(offset)) {
+      // A look at the next batch would need a download, which may evict this one.
+      LogRead whole = log.read(offset, wanted.maxBytes(), wanted.mayExceed(), limit);
+      return whole.isEmpty() && wanted.mayExceed() ? log.read(offset, 1, true, end) : whole;
+    }
     if (limit < end) {
       long reached = nextOffsetOf(log.read(offset, wanted.maxBytes(), false, limit));
       limit = nextOffsetOf(log.read(Math.min(reached, limit - 1), 1, true, end));

@@ -13,7 +13,6 @@ import dev.tidemark.log.common.TimestampedOffset;
 import dev.tidemark.log.epoch.EpochEnd;
 import dev.tidemark.log.epoch.EpochStart;
 import dev.tidemark.metadata.TierMark;
-import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.shard.Failures;
@@ -92,60 +91,24 @@ public final class ClientLog {
     if (!isHistory(offset)) {
       return log.read(offset, maxBytes, atLeastOneBatch, endOffsetExclusive);
     }
-    // Even without room in the response, the range is asked for: the next request needs it.
     if (offset >= endOffsetExclusive) {
       return result(null, offset, offset);
     }
     List<Catalog.Span> spans = spansFrom(offset);
     Catalog.Span span = spans.get(0);
-    RemoteObject object = downloads().objectOf(id, mark, span);
-    Footer footer = downloads().footer(id, object);
-    RangeCache.Entry range =
-        downloads().range(id, object, footer.ranges().get(footer.rangeAt(offset)));
-    ByteBuffer batches = range.batches();
+    RangeReader reader = new RangeReader(downloads(), id, offset);
     long end = Math.min(endOffsetExclusive, span.endOffset());
-    long next = select(batches, offset, end, maxBytes, atLeastOneBatch);
-    if (!batches.hasRemaining()) {
+    FileSlice slice =
+        reader.read(downloads().objectOf(id, mark, span), end, maxBytes, atLeastOneBatch);
+    if (slice == null) {
       // A truncation may have ended the span in a gap that compaction left.
-      boolean isInLastGap =
-          batches.duplicate().clear().getLong(batches.position()) >= span.endOffset();
-      return isInLastGap
+      return reader.stoppedAtOffset() >= span.endOffset()
           ? read(span.endOffset(), maxBytes, atLeastOneBatch, endOffsetExclusive)
           : result(null, offset, offset);
     }
-    FileSlice slice = range.slice(batches, downloads().nowMs());
-    requireNonNull(tiers).badObjects().onRead(id, next, span.endOffset());
-    if (batches.limit() == batches.capacity()) {
-      Failures.runOrUndo(
-          () ->
-              downloads().readAhead(id, range, spansAfter(spans, next), next, log.logStartOffset()),
-          slice::release);
-    }
-    return result(slice, offset, next);
-  }
-
-  private static List<Catalog.Span> spansAfter(List<Catalog.Span> spans, long offset) {
-    return spans.get(0).endOffset() > offset ? spans : spans.subList(1, spans.size());
-  }
-
-  /** Narrows a range to the batches of a read, and returns the offset that follows them. */
-  private static long select(
-      ByteBuffer batches, long offset, long endOffset, int maxBytes, boolean atLeastOne) {
-    BatchHeader batch = new BatchHeader();
-    int from = 0;
-    while (batch.wrap(batches, from).lastOffset() < offset) {
-      from += (int) batch.sizeInBytes();
-    }
-    int to = from;
-    long next = offset;
-    while (to < batches.limit()
-        && batch.wrap(batches, to).lastOffset() < endOffset
-        && (to - from + batch.sizeInBytes() <= maxBytes || (atLeastOne && to == from))) {
-      to += (int) batch.sizeInBytes();
-      next = batch.lastOffset() + 1;
-    }
-    batches.limit(to).position(from);
-    return next;
+    requireNonNull(tiers).badObjects().onRead(id, reader.nextOffset(), span.endOffset());
+    Failures.runOrUndo(() -> reader.readAhead(spans, log.logStartOffset()), slice::release);
+    return result(slice, offset, reader.nextOffset());
   }
 
   private LogRead result(@Nullable FileSlice slice, long offset, long nextOffset) {

@@ -72,7 +72,7 @@ final class Download<T> implements Reply<T> {
     if (isDone()) {
       return shard.timers().schedule(wasPending ? 0 : RETRY_MS, action)::cancel;
     }
-    Runnable waiter = action::run; // distinct even if an action waits twice
+    Runnable waiter = () -> action.run(); // distinct even if an action waits twice
     waiters.add(waiter);
     return () -> waiters.remove(waiter);
   }

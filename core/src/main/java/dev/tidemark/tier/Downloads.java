@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** What one data shard has read from the bucket. Each method that misses starts a download. */
 public final class Downloads {
@@ -21,8 +22,6 @@ public final class Downloads {
   private static final long RESULT_MS = 120_000;
   private static final int BYTES_PER_SEARCH = 300;
   private static final int MAX_SEARCHES = 4_096;
-  private static final int MAX_WINDOW = 16;
-  private static final int RANGES_PER_REQUEST = 4;
 
   private final Shard shard;
   private final Bucket bucket;
@@ -33,16 +32,16 @@ public final class Downloads {
   private final RangeCache ranges;
   private final long maxBytes;
 
-  Downloads(Shard shard, Bucket bucket, BadObjects badObjects, long maxBytes) {
+  Downloads(Shard shard, Bucket bucket, BadObjects badObjects, long maxBytes, Overdraft overdraft) {
     this.shard = shard;
     this.bucket = bucket;
     this.badObjects = badObjects;
     this.catalogs =
         new IndexCache<>(shard, maxBytes / 4, one -> BYTES_PER_SPAN * (one.spans().size() + 4L));
-    this.footers = new IndexCache<>(shard, maxBytes / 8, one -> 2L * one.size());
+    this.footers = new IndexCache<>(shard, maxBytes / 4, one -> 2L * one.size());
     this.searches = new IndexCache<>(shard, maxBytes / 16, one -> BYTES_PER_SEARCH);
     this.maxBytes = maxBytes;
-    this.ranges = new RangeCache(shard, bucket, maxBytes);
+    this.ranges = new RangeCache(shard, bucket, maxBytes, overdraft);
   }
 
   /** A catalog that holds for the mark's offsets below {@code endOffset}. */
@@ -141,48 +140,12 @@ public final class Downloads {
         reply -> bucket.run(Bucket.Lane.INDEX, store -> Footer.read(store, log, object), reply));
   }
 
-  RangeCache.Entry range(LogId log, RemoteObject object, Footer.Range range) {
-    return ranges.demand(log, object, range);
+  /** Null while the footer is on its way. */
+  @Nullable Footer footerSoon(LogId log, RemoteObject object) {
+    return footerEntry(log, object).peek();
   }
 
-  /**
-   * Downloads what follows a range that was read to its end.
-   *
-   * @param spans start with the one that has {@code offset}
-   * @param endOffset from here on the records are local
-   */
-  void readAhead(
-      LogId log, RangeCache.Entry finished, List<Catalog.Span> spans, long offset, long endOffset) {
-    int window = Math.min(MAX_WINDOW, Math.max(1, 2 * finished.window));
-    int ahead = 0;
-    for (Catalog.Span span : spans) {
-      long from = Math.max(offset, span.startOffset());
-      RemoteObject object = span.object();
-      Footer footer =
-          object == null || from >= endOffset || ahead >= window
-              ? null
-              : footerEntry(log, object).peek();
-      if (object == null || footer == null) {
-        return;
-      }
-      int last = footer.rangeAt(Math.min(endOffset, span.endOffset()) - 1);
-      for (int i = footer.rangeAt(from); i <= last && ahead < window; i++, ahead++) {
-        if (ranges.find(object, footer.ranges().get(i)) == null) {
-          int count = Math.min(Math.min(RANGES_PER_REQUEST, window), last + 1 - i);
-          boolean fits = ahead + count <= window;
-          if (!fits || !readAhead(log, object, footer.ranges().subList(i, i + count))) {
-            return; // one larger request follows later
-          }
-        }
-        requireNonNull(ranges.find(object, footer.ranges().get(i))).window = window;
-      }
-    }
-  }
-
-  private boolean readAhead(LogId log, RemoteObject object, List<Footer.Range> wanted) {
-    return ranges.readAhead(
-        log,
-        object,
-        wanted.stream().takeWhile(range -> ranges.find(object, range) == null).toList());
+  RangeCache ranges() {
+    return ranges;
   }
 }

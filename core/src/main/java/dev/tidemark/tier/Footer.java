@@ -7,13 +7,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
  * The index at the end of a {@link RemoteObject}. The format is in docs/internals/tiering.md.
  *
- * @param ranges divide the batches into the units of download
+ * @param ranges divide the batches into the units of download and caching
  * @param epochs where each leader epoch starts among the batches
  * @param aborted every aborted transaction that overlaps them
  */
@@ -36,9 +38,13 @@ public record Footer(List<Range> ranges, List<EpochStart> epochs, List<AbortedTx
    */
   public record Range(int position, int bytes, long endOffset, long maxTimestampMs, int crc) {}
 
-  public static int crcOf(byte[] bytes, int length) {
+  private static int crcOf(byte[] bytes, int length) {
+    return crcOf(ByteBuffer.wrap(bytes, 0, length));
+  }
+
+  public static int crcOf(ByteBuffer bytes) {
     CRC32C crc = new CRC32C();
-    crc.update(bytes, 0, length);
+    crc.update(bytes);
     return (int) crc.getValue();
   }
 
@@ -138,13 +144,17 @@ public record Footer(List<Range> ranges, List<EpochStart> epochs, List<AbortedTx
     return in;
   }
 
-  /** The index of the first range that ends above {@code offset}, which the object must hold. */
-  int rangeAt(long offset) {
-    int index = 0;
-    while (ranges.get(index).endOffset <= offset) {
-      index++;
-    }
-    return index;
+  /** The ranges with records from {@code startOffset} on and below {@code endOffsetExclusive}. */
+  List<Range> rangesBetween(long startOffset, long endOffsetExclusive) {
+    return ranges.subList(indexOf(startOffset), indexOf(endOffsetExclusive - 1) + 1);
+  }
+
+  /** The first range that ends above {@code offset}, which the object must hold. */
+  private int indexOf(long offset) {
+    int found =
+        Collections.binarySearch(
+            ranges, new Range(0, 0, offset + 1, 0, 0), Comparator.comparingLong(Range::endOffset));
+    return found >= 0 ? found : -found - 1;
   }
 
   /** The aborted transactions that overlap the offsets, sorted by first offset. */

@@ -17,6 +17,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds an offset by timestamp in the bucket, on a background thread. */
 final class HistorySearch {
+  /** The searches of all shards read larger ranges one at a time, which bounds their memory. */
+  private static final int LARGE_BYTES = 2 << 20;
+
+  private static final Object LARGE_SCANS = new Object();
+
   private final LogId log;
   private final long timestampMs;
   private final long startOffset;
@@ -111,8 +116,10 @@ final class HistorySearch {
     }
     for (Candidate one : candidates) {
       if (mayImprove(one.range.maxTimestampMs(), one.startOffset)) {
-        byte[] content = Footer.download(store, log, object, List.of(one.range)).get(0);
-        scan(ByteBuffer.wrap(content), end);
+        synchronized (one.range.bytes() > LARGE_BYTES ? LARGE_SCANS : this) {
+          scan(
+              ByteBuffer.wrap(Footer.download(store, log, object, List.of(one.range)).get(0)), end);
+        }
       }
     }
   }

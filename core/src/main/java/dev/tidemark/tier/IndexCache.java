@@ -2,6 +2,7 @@ package dev.tidemark.tier;
 
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
+import java.io.IOException;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -18,12 +19,19 @@ final class IndexCache<K, V> {
   /** An entry that was used this recently stays even above the budget, or no read could finish. */
   private static final long PINNED_MS = 2_000;
 
+  /** Beyond this multiple of the budget, new readers wait for those that have their entries. */
+  private static final int OVERSHOOT = 3;
+
+  private static final long MIN_LIMIT_BYTES = 1 << 20;
+  private static final String FULL =
+      "Too much history is being read at once. This part follows later.";
   private static final long MAX_IDLE_MS = 600_000;
 
   private final Shard shard;
   private final long maxBytes;
   private final ToLongFunction<V> bytesOf;
   private final Map<K, Download<V>> entries = new LinkedHashMap<>(16, 0.75f, true);
+  private long bytes;
   private boolean isTrimScheduled;
 
   IndexCache(Shard shard, long maxBytes, ToLongFunction<V> bytesOf) {
@@ -39,11 +47,34 @@ final class IndexCache<K, V> {
         || entry.isDueForRetry()
         || (entry.peek() != null && isOutdated.test(entry))) {
       entry = new Download<>(shard);
-      start.accept(entry);
+      admit(entry, start);
       entries.put(key, entry);
       trimLater();
     }
     return entry;
+  }
+
+  private void admit(Download<V> entry, Consumer<Reply<V>> start) {
+
+    if (isFull()) {
+      entry.fail(new IOException(FULL));
+      return;
+    }
+    start.accept(
+        Reply.of(
+            value -> {
+              if (isFull()) {
+                entry.fail(new IOException(FULL));
+              } else {
+                bytes += bytesOf.applyAsLong(value);
+                entry.succeed(value);
+              }
+            },
+            entry::fail));
+  }
+
+  private boolean isFull() {
+    return bytes > Math.max(MIN_LIMIT_BYTES, OVERSHOOT * maxBytes);
   }
 
   /** Replaces a downloaded value. */
@@ -64,7 +95,7 @@ final class IndexCache<K, V> {
 
   private void trim() {
     isTrimScheduled = false;
-    long bytes = entries.values().stream().mapToLong(this::bytesOf).sum();
+    bytes = entries.values().stream().mapToLong(this::bytesOf).sum();
     for (Iterator<Download<V>> oldest = entries.values().iterator(); oldest.hasNext(); ) {
       Download<V> entry = oldest.next();
       if (entry.isDone()

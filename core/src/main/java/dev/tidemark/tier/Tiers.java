@@ -30,7 +30,11 @@ public final class Tiers {
 
   /** What a shard needs of its node. */
   public record Ports(
-      String clusterId, ObjectStores stores, EffectiveConfigs configs, MarkUpdates.Sender sender) {}
+      String clusterId,
+      ObjectStores stores,
+      EffectiveConfigs configs,
+      Overdraft overdraft,
+      MarkUpdates.Sender sender) {}
 
   private final MetadataView view;
   private final BadObjects badObjects = new BadObjects();
@@ -50,7 +54,7 @@ public final class Tiers {
             ports.clusterId,
             () -> RemoteKeys.location(ports.configs, view.image()),
             badObjects);
-    this.downloads = new Downloads(shard, bucket, badObjects, cacheBytes);
+    this.downloads = new Downloads(shard, bucket, badObjects, cacheBytes, ports.overdraft);
     this.updates = new MarkUpdates(shard, ports.sender, this::markOf);
   }
 

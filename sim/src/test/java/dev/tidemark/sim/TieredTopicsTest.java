@@ -33,6 +33,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The configs of tiered topics, and their readers beyond plain consumers. */
 class TieredTopicsTest extends TieredFixture {
@@ -251,16 +253,18 @@ class TieredTopicsTest extends TieredFixture {
     assertThat(readFrom(cluster, 0)).isEqualTo(values(0, 120));
   }
 
-  @Test
-  void aShareGroupReadsHistoryInsteadOfSkippingIt() throws IOException {
-    start(Map.of());
+  @ParameterizedTest
+  @ValueSource(strings = {"-1", "1"})
+  void aShareGroupReadsHistoryInsteadOfSkippingIt(String cacheBytes) throws IOException {
+    start(Map.of("tidemark.remote.cache.bytes", cacheBytes));
     cluster.create(Topic.GROUP_METADATA_TOPIC_NAME, ALL);
     cluster.create(Topic.SHARE_GROUP_STATE_TOPIC_NAME, ALL);
     cluster.configure(
         ConfigResource.Type.GROUP, ShareClient.GROUP, "share.auto.offset.reset", "earliest");
     write(cluster, 0, 60);
     bucket().setPercentFailures(30);
-    ShareClient member = new ShareClient(cluster, "a", T).join();
+    ShareClient member =
+        new ShareClient(cluster, "a", T).with(fetch -> fetch.setMaxRecords(7)).join();
 
     Set<String> received = new HashSet<>();
     for (int fetches = 0; fetches < 500 && received.size() < 60; fetches++) {
@@ -303,6 +307,40 @@ class TieredTopicsTest extends TieredFixture {
 
     long stored = objectKeys().stream().mapToLong(key -> bucket().objects().get(key).length).sum();
     assertThat(bucket().downloadedBytes() - before).isLessThan(stored * 6 / 5);
+  }
+
+  @Test
+  void aReaderOfFewRecordsDownloadsLittleMoreThanThose() throws IOException {
+    start(Map.of("tidemark.remote.object.bytes", "64000"), "internal.segment.bytes", "32000");
+    write(cluster, 0, 1_000);
+    long before = bucket().downloadedBytes();
+
+    new TwinTopic(cluster.cluster(), T).fetch(() -> 1, 0, 200, false);
+
+    assertThat(bucket().downloadedBytes() - before).isLessThan(4_000);
+  }
+
+  @Test
+  void aSlowReaderCannotKeepTheCache() throws IOException {
+    start(
+        Map.of("tidemark.remote.cache.bytes", "2200", "tidemark.remote.object.bytes", "64000"),
+        "internal.segment.bytes",
+        "32000");
+    write(cluster, 0, 1_000);
+    TwinTopic client = new TwinTopic(cluster.cluster(), T);
+    client.fetch(() -> 1, 0, 1, false);
+
+    var other = cluster.fetch(1, T, 300, 4_000, "");
+    for (int offset = 1; offset < 10; offset++) {
+      var nibble = client.fetchRequest(offset, 1, false);
+      var unused =
+          cluster
+              .cluster()
+              .send(1, ClusterNode.PORT, ApiKeys.FETCH, PartitionFetch.VERSION, nibble);
+      cluster.runForMs(500);
+    }
+
+    assertThat(((ClusterDriver.Fetched) cluster.awaitResult(other)).values()).startsWith("v300");
   }
 
   private static FetchRequestData fetchOf(long[] positions) {

@@ -42,7 +42,7 @@ public record ShardMetadataHandler(
   }
 
   private static boolean exists(MetadataRequestTopic topic, TopicsImage topics) {
-    return topic.name() != null && topic.topicId().equals(Uuid.ZERO_UUID)
+    return (topic.name() != null && topic.topicId().equals(Uuid.ZERO_UUID))
         ? topics.getTopic(topic.name()) != null
         : topics.getTopic(topic.topicId()) != null;
   }

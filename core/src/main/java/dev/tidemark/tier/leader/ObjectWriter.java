@@ -26,9 +26,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies batches of a log and writes them as one object, on a background thread. It holds only
- * one range in the heap at a time.
+ * one part in the heap at a time.
  */
 final class ObjectWriter {
+  /** The uploads of all shards check larger batches one at a time, which bounds their memory. */
+  private static final int LARGE_BYTES = 2 << 20;
+
+  private static final Object LARGE_SCANS = new Object();
+
   /** Batches of the log, all below {@code nextOffset}. */
   record Part(FileSlice slice, long nextOffset) {}
 
@@ -39,7 +44,13 @@ final class ObjectWriter {
    * @param epochs the log's, to check those of the batches
    */
   record Plan(
-      LogId log, TierMark mark, long startOffset, long id, long nowMs, List<EpochStart> epochs) {}
+      LogId log,
+      TierMark mark,
+      long startOffset,
+      long id,
+      long nowMs,
+      List<EpochStart> epochs,
+      int rangeBytes) {}
 
   /** The object, or else what is wrong with the local log at {@code offset}. */
   record Result(@Nullable RemoteObject object, String damage, long offset) {}
@@ -61,7 +72,11 @@ final class ObjectWriter {
   }
 
   Result write(ClusterStore store) throws IOException {
-    String damage = scan();
+    int largest = parts.stream().mapToInt(part -> part.slice.length()).max().orElseThrow();
+    String damage;
+    synchronized (largest > LARGE_BYTES ? LARGE_SCANS : this) {
+      damage = scan(largest);
+    }
     if (damage != null) {
       return new Result(null, damage, endOffset);
     }
@@ -96,9 +111,8 @@ final class ObjectWriter {
   }
 
   /** Returns what is wrong with the batches, or null. */
-  private @Nullable String scan() {
+  private @Nullable String scan(int largest) {
     var rules = new StoredBatchRules(LeaderEpochs.of(plan.epochs), plan.startOffset);
-    int largest = parts.stream().mapToInt(part -> part.slice.length()).max().orElseThrow();
     ByteBuffer batches = ByteBuffer.allocate(largest);
     for (Part part : parts) {
       try {
@@ -131,19 +145,24 @@ final class ObjectWriter {
   private void add(ByteBuffer batches) {
     BatchHeader batch = new BatchHeader();
     long maxMs = -1;
-    for (int at = 0; at < batches.limit(); at += (int) batch.sizeInBytes()) {
+    int from = 0;
+    for (int at = 0; at < batches.limit(); ) {
       batch.wrap(batches, at);
       if (epochs.isEmpty() || epochs.get(epochs.size() - 1).epoch() != batch.leaderEpoch()) {
         epochs.add(new EpochStart(batch.leaderEpoch(), batch.baseOffset()));
       }
       maxMs = Math.max(maxMs, batch.maxTimestampMs());
       endOffset = batch.lastOffset() + 1;
+      at += (int) batch.sizeInBytes();
+      if (at == batches.limit() || at - from >= plan.rangeBytes) {
+        int crc = Footer.crcOf(batches.slice(from, at - from));
+        ranges.add(new Footer.Range(bytes + from, at - from, endOffset, maxMs, crc));
+        from = at;
+        maxMs = -1;
+      }
     }
-    int length = batches.limit();
-    int crc = Footer.crcOf(batches.array(), length);
-    ranges.add(new Footer.Range(bytes, length, endOffset, maxMs, crc));
-    digest.update(batches.array(), 0, length);
-    bytes += length;
+    digest.update(batches.duplicate());
+    bytes += batches.limit();
   }
 
   /** Reads the parts from their files, one after the other. */

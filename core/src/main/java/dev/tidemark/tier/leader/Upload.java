@@ -21,15 +21,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One object on its way to the bucket. The shard only locates its batches, a range in each event.
- * It holds an {@linkplain UploadSlots upload slot} until it is done.
+ * One object on its way to the bucket. The shard only locates its batches, a part in each event. It
+ * holds an {@linkplain UploadSlots upload slot} until it is done.
  */
 final class Upload {
-  /** What a consumer fetches from a partition by default. */
-  private static final int MAX_RANGE_BYTES = 1 << 20;
+  private static final int MAX_PART_BYTES = 1 << 20;
+
+  /** A reader of few records downloads a range, and the footer has an entry for each. */
+  private static final int RANGES_PER_PART = 8;
 
   /** These two bound the footer. */
-  private static final int MAX_RANGES = 4_096;
+  private static final int MAX_PARTS = 4_096;
 
   private static final int MAX_ABORTED = 20_000;
 
@@ -67,15 +69,15 @@ final class Upload {
   }
 
   void start() {
-    guard(() -> Prefetch.before(log, nextOffset, rangeBytes(), leader.background(), this::step));
+    guard(() -> Prefetch.before(log, nextOffset, partBytes(), leader.background(), this::step));
   }
 
   private void guard(Runnable step) {
     Failures.runOrUndo(step::run, () -> finish(null, null));
   }
 
-  private int rangeBytes() {
-    return Math.min(MAX_RANGE_BYTES, context.objectBytes() / 4);
+  private int partBytes() {
+    return Math.min(MAX_PART_BYTES, context.objectBytes() / 4);
   }
 
   private void step() {
@@ -84,7 +86,7 @@ final class Upload {
           try {
             if (leader.isStopped()) {
               finish(null, null);
-            } else if (addRange()) {
+            } else if (addPart()) {
               context.shard().execute(this::start);
             } else {
               write();
@@ -97,9 +99,9 @@ final class Upload {
         });
   }
 
-  /** Returns whether another range may follow. */
-  private boolean addRange() throws IOException, LogOffsetOutOfRangeException {
-    LogRead read = log.read(nextOffset, rangeBytes(), true, limit);
+  /** Returns whether another part may follow. */
+  private boolean addPart() throws IOException, LogOffsetOutOfRangeException {
+    LogRead read = log.read(nextOffset, partBytes(), true, limit);
     FileSlice slice = read.slice();
     if (slice == null) {
       return false;
@@ -112,7 +114,7 @@ final class Upload {
     aborted.addAll(log.abortedTransactions(nextOffset, read.nextOffset()));
     bytes += read.length();
     nextOffset = read.nextOffset();
-    return nextOffset < limit && parts.size() < MAX_RANGES && aborted.size() < MAX_ABORTED;
+    return nextOffset < limit && parts.size() < MAX_PARTS && aborted.size() < MAX_ABORTED;
   }
 
   private void write() {
@@ -125,7 +127,13 @@ final class Upload {
     ObjectWriter writer =
         new ObjectWriter(
             new ObjectWriter.Plan(
-                log.id(), mark, startOffset, id, nowMs, log.epochs().epochStarts()),
+                log.id(),
+                mark,
+                startOffset,
+                id,
+                nowMs,
+                log.epochs().epochStarts(),
+                partBytes() / RANGES_PER_PART),
             parts,
             aborted.stream().sorted(Comparator.comparingLong(AbortedTxn::firstOffset)).toList());
     context
