@@ -26,11 +26,14 @@ import org.jspecify.annotations.Nullable;
  * BoringSSL's engines for one listener's stores. The JDK's key and trust managers still choose and
  * verify the certificates, so both engines trust the same peers. Thread-safe.
  *
+ * <p>BoringSSL only gets TLS 1.3, where both engines have the same suites. In TLS 1.2 it lacks DHE
+ * and most CBC suites, and would not follow the JDK's restrictions.
+ *
  * <p>BoringSSL verifies a handshake only from an RSA, P-256 or P-384 key, and Netty cannot change
  * that. A client with another key would send no certificate, and so be rejected or anonymous. A
  * listener that asks for certificates therefore uses BoringSSL only for a client that says that its
  * key fits, which nodes do with an ALPN name. In the other direction, a node that fails to verify
- * another retries with the JDK's engine.
+ * another, or finds it without TLS 1.3, retries with the JDK's engine.
  *
  * <p>The garbage collector frees the native contexts, after their last connection.
  */
@@ -40,13 +43,16 @@ final class BoringSsl {
 
   private static final byte[] VERIFIABLE_KEY_BYTES = VERIFIABLE_KEY.getBytes(US_ASCII);
 
+  /** The codes of P-256, P-384, P-521 and X25519. Only the JDK has X448 and the FFDHE groups. */
+  private static final Set<Integer> GROUPS = Set.of(23, 24, 25, 29);
+
   /** Far more than a cluster has nodes. */
-  private static final int MAX_UNVERIFIABLE_PEERS = 1_000;
+  private static final int MAX_JDK_PEERS = 1_000;
 
   private final @Nullable SslContext server;
   private final SslContext client;
   private final boolean servesEveryClient;
-  private final Set<String> unverifiablePeers = ConcurrentHashMap.newKeySet();
+  private final Set<String> jdkPeers = ConcurrentHashMap.newKeySet();
 
   /**
    * Call only if {@link BoringSslLimits} finds no obstacle.
@@ -65,9 +71,7 @@ final class BoringSsl {
             : template.getWantClientAuth() ? ClientAuth.OPTIONAL : ClientAuth.NONE;
     this.servesEveryClient = auth == ClientAuth.NONE || choice == EngineChoice.BORINGSSL;
     this.server =
-        keys == null
-            ? null
-            : build(SslContextBuilder.forServer(keys).clientAuth(auth), trust, template);
+        keys == null ? null : build(SslContextBuilder.forServer(keys).clientAuth(auth), trust);
     this.client =
         build(
             SslContextBuilder.forClient()
@@ -79,20 +83,17 @@ final class BoringSsl {
                         ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
                         ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
                         VERIFIABLE_KEY)),
-            trust,
-            template);
+            trust);
     // Nodes connect rarely, and a full handshake checks the peer's certificate each time.
     ((OpenSslSessionContext) client.sessionContext()).setSessionCacheEnabled(false);
   }
 
-  private static SslContext build(
-      SslContextBuilder builder, TrustManagerFactory trust, SSLEngine template)
+  private static SslContext build(SslContextBuilder builder, TrustManagerFactory trust)
       throws SSLException {
     return builder
         .sslProvider(SslProvider.OPENSSL)
         .trustManager(trust)
-        .protocols(template.getEnabledProtocols())
-        .ciphers(BoringSslLimits.suitesOf(template))
+        .protocols(BoringSslLimits.TLS_13)
         .build();
   }
 
@@ -110,26 +111,25 @@ final class BoringSsl {
     boolean fits =
         servesEveryClient
             || ByteBufUtil.indexOf(Unpooled.wrappedBuffer(VERIFIABLE_KEY_BYTES), firstBytes) >= 0;
-    return fits && server != null ? server.newEngine(allocator) : null;
+    return fits && server != null && ClientHello.offersTls13(firstBytes, GROUPS)
+        ? server.newEngine(allocator)
+        : null;
   }
 
   /** Null if the peer needs the JDK's engine. */
   @Nullable SSLEngine clientEngine(ByteBufAllocator allocator, String host, int port) {
-    return unverifiablePeers.contains(host + ":" + port)
-        ? null
-        : client.newEngine(allocator, host, port);
+    return jdkPeers.contains(host + ":" + port) ? null : client.newEngine(allocator, host, port);
   }
 
   /**
-   * Leaves a peer to the JDK's engine if the failure may be due to the type of its key, and takes
-   * it back if that engine fails too.
+   * Leaves a peer to the JDK's engine if the failure may be due to its key or TLS version, and
+   * takes it back if that engine fails too.
    */
   void onConnectFailed(SSLEngine engine, String host, int port, String reason) {
     if (!isEngine(engine)) {
-      unverifiablePeers.remove(host + ":" + port);
-    } else if (TlsErrors.mayBeKeyType(reason)
-        && unverifiablePeers.size() < MAX_UNVERIFIABLE_PEERS) {
-      unverifiablePeers.add(host + ":" + port);
+      jdkPeers.remove(host + ":" + port);
+    } else if (TlsErrors.mayNeedJdkEngine(reason) && jdkPeers.size() < MAX_JDK_PEERS) {
+      jdkPeers.add(host + ":" + port);
     }
   }
 }

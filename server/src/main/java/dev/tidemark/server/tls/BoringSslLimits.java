@@ -17,10 +17,9 @@ import javax.net.ssl.SSLEngine;
 import org.apache.kafka.common.config.SslConfigs;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the configs and keys that only the JDK's engine can honor. */
+/** Finds the configs, JVM settings and keys that only the JDK's engine can honor. */
 final class BoringSslLimits {
-  private static final String TLS_13 = "TLSv1.3";
-  private static final Set<String> PROTOCOLS = Set.of("TLSv1.2", TLS_13);
+  static final String TLS_13 = "TLSv1.3";
 
   /** BoringSSL cannot disable any of these. */
   private static final Set<String> TLS_13_SUITES =
@@ -42,6 +41,10 @@ final class BoringSslLimits {
   static @Nullable String obstacle(
       Map<String, Object> configs, SSLEngine template, @Nullable KeyStore keys)
       throws GeneralSecurityException {
+    String policy = JvmTlsPolicy.obstacle();
+    if (policy != null) {
+      return policy;
+    }
     if (!OpenSsl.isAvailable()) {
       return "BoringSSL's native library is missing for this platform, or cannot be loaded from java.io.tmpdir";
     }
@@ -50,26 +53,13 @@ final class BoringSslLimits {
         return key + " is set";
       }
     }
-    List<String> protocols = List.of(template.getEnabledProtocols());
-    if (protocols.isEmpty() || !PROTOCOLS.containsAll(protocols)) {
-      return "ssl.enabled.protocols has a version before TLS 1.2";
+    if (!List.of(template.getEnabledProtocols()).contains(TLS_13)) {
+      return "TLS 1.3 is not enabled";
     }
-    List<String> enabled = List.of(template.getEnabledCipherSuites());
-    List<String> suites = suitesOf(template);
-    boolean isExplicit =
-        configs.get(SslConfigs.SSL_CIPHER_SUITES_CONFIG) instanceof List<?> list && !list.isEmpty();
-    if ((isExplicit && suites.size() < enabled.size())
-        || TLS_13_SUITES.containsAll(suites)
-        || (protocols.contains(TLS_13) && !suites.containsAll(TLS_13_SUITES))) {
-      return "BoringSSL cannot offer exactly the suites of ssl.cipher.suites";
+    if (!List.of(template.getEnabledCipherSuites()).containsAll(TLS_13_SUITES)) {
+      return "BoringSSL cannot offer only some of the suites of TLS 1.3";
     }
     return keys == null ? null : obstacle(keys);
-  }
-
-  /** The template's cipher suites that BoringSSL has, in the template's order. */
-  static List<String> suitesOf(SSLEngine template) {
-    Set<String> available = OpenSsl.availableJavaCipherSuites();
-    return Arrays.stream(template.getEnabledCipherSuites()).filter(available::contains).toList();
   }
 
   private static @Nullable String obstacle(KeyStore keys) throws GeneralSecurityException {

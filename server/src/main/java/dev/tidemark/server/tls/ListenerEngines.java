@@ -46,8 +46,8 @@ final class ListenerEngines {
     } else {
       this.description =
           created.servesEveryClient()
-              ? "BoringSSL"
-              : "BoringSSL between nodes, and with the JDK's engine for clients, because it asks for their certificates";
+              ? "BoringSSL for TLS 1.3"
+              : "BoringSSL for TLS 1.3 between nodes, and with the JDK's engine for clients, because it asks for their certificates";
     }
   }
 

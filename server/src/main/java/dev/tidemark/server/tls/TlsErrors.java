@@ -19,8 +19,6 @@ import java.util.stream.Stream;
  * missing or superfluous store password.
  */
 public final class TlsErrors {
-  static final String RENEGOTIATION = "the peer attempted renegotiation, which is not supported.";
-
   private static final int MAX_MESSAGE_CHARS = 300;
 
   /** The first remedy with a phrase that occurs in the error message is used. */
@@ -51,8 +49,7 @@ public final class TlsErrors {
               "not enabled or supported",
               "not accepted by",
               "in common",
-              "unsupported_protocol",
-              "no_shared_cipher"));
+              "unsupported_protocol"));
 
   private record Remedy(String text, List<String> phrases) {
     Remedy(String text, String... phrases) {
@@ -70,16 +67,17 @@ public final class TlsErrors {
     if (hasCause(failure, NotSslRecordException.class)) { // its message may quote a password
       return "the peer does not speak TLS. Set security.protocol=SSL or SASL_SSL on a Kafka client, and use https:// for HTTP.";
     }
-    if (rootMessage(failure).contains("NO_RENEGOTIATION")) {
-      return RENEGOTIATION;
-    }
     return (rootMessage(failure) + ". " + remedy(failure)).stripTrailing();
   }
 
-  /** Whether BoringSSL fails like this with a server whose key or chain it cannot verify. */
-  static boolean mayBeKeyType(String reason) {
+  /**
+   * Whether BoringSSL fails like this with a server that has no TLS 1.3, or whose key or chain it
+   * cannot verify.
+   */
+  static boolean mayNeedJdkEngine(String reason) {
     String text = reason.toLowerCase(Locale.ROOT);
-    return Stream.of("handshake_failure", "internal_error", "algorithm").anyMatch(text::contains);
+    return Stream.of("handshake_failure", "internal_error", "algorithm", "protocol")
+        .anyMatch(text::contains);
   }
 
   private static String remedy(Throwable failure) {

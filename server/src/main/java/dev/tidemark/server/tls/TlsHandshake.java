@@ -5,10 +5,12 @@ import static java.util.Objects.requireNonNull;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
@@ -82,7 +84,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     install(client);
   }
 
-  /** Like {@link #connect}, as the server. The client's first bytes choose the engine. */
+  /** Like {@link #connect}, as the server. The client's first record chooses the engine. */
   void accept(Function<ByteBuf, SSLEngine> server, long timeoutMs) {
     engineFor = server;
     start(timeoutMs);
@@ -128,7 +130,9 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     if (secured && !session().getProtocol().equals("TLSv1.3")) {
       // Rejected as in Kafka: renegotiation would bypass the handshake limits, and could change the
       // principal.
-      channel.eventLoop().execute(() -> fail(TlsErrors.RENEGOTIATION));
+      channel
+          .eventLoop()
+          .execute(() -> fail("the peer attempted renegotiation, which is not supported."));
       return;
     }
     stopWaiting();
@@ -202,10 +206,19 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
   private final class InputLimit extends ChannelDuplexHandler {
     private long bytes;
 
+    /** The start of the client's first record, until it is whole. */
+    private ByteBuf held = Unpooled.EMPTY_BUFFER;
+
     @Override
     public void channelRead(ChannelHandlerContext context, Object encrypted) {
       ByteBuf input = (ByteBuf) encrypted;
       if (engine == null) {
+        input = ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(context.alloc(), takeHeld(), input);
+        if (ClientHello.isPartial(input)) {
+          held = input;
+          context.read();
+          return;
+        }
         try {
           install(requireNonNull(engineFor).apply(input));
         } catch (RuntimeException e) {
@@ -217,7 +230,18 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
       if (bytes > MAX_INPUT_BYTES) {
         channel.config().setAutoRead(false);
       }
-      context.fireChannelRead(encrypted);
+      context.fireChannelRead(input);
+    }
+
+    private ByteBuf takeHeld() {
+      ByteBuf taken = held;
+      held = Unpooled.EMPTY_BUFFER;
+      return taken;
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext context) {
+      takeHeld().release();
     }
 
     @Override

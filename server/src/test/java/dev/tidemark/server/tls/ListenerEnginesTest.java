@@ -9,8 +9,12 @@ import static dev.tidemark.server.tls.TestCertificates.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.ReferenceCounted;
+import java.security.Provider;
+import java.security.Security;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -22,10 +26,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Which engine a connection gets, and that the peers of either engine see no difference. */
 class ListenerEnginesTest {
   private static final int MAX_STEPS = 20;
+  private static final String TLS_12 = "ssl.enabled.protocols=TLSv1.2";
+  private static final String CBC_SUITE =
+      "ssl.cipher.suites=TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA384";
 
   /** One end of a connection. */
   private static final class End {
@@ -52,14 +60,13 @@ class ListenerEnginesTest {
           });
     }
 
-    void sendTo(End peer) {
+    void sendTo(End peer, int maxReadBytes) {
       channel.runPendingTasks();
       for (ByteBuf bytes; (bytes = channel.readOutbound()) != null; ) {
-        if (peer.channel.isOpen()) {
-          peer.channel.writeInbound(bytes);
-        } else {
-          bytes.release();
+        while (bytes.isReadable() && peer.channel.isOpen()) {
+          peer.channel.writeInbound(bytes.readBytes(Math.min(maxReadBytes, bytes.readableBytes())));
         }
+        bytes.release();
       }
     }
   }
@@ -92,14 +99,19 @@ class ListenerEnginesTest {
   }
 
   private static Ends connect(ListenerEngines from, String host, ListenerEngines to) {
+    return connect(from, host, to, Integer.MAX_VALUE);
+  }
+
+  private static Ends connect(
+      ListenerEngines from, String host, ListenerEngines to, int maxReadBytes) {
     End client = new End();
     End server = new End();
     server.handshake(reason -> {}).accept(first -> to.accepting(server.channel.alloc(), first), 1);
     SSLEngine engine = from.connecting(client.channel.alloc(), host, 9092);
     client.handshake(reason -> from.onConnectFailed(engine, host, 9092, reason)).connect(engine, 1);
     for (int i = 0; i < MAX_STEPS; i++) {
-      client.sendTo(server);
-      server.sendTo(client);
+      client.sendTo(server, maxReadBytes);
+      server.sendTo(client, maxReadBytes);
     }
     client.channel.finishAndReleaseAll();
     server.channel.finishAndReleaseAll();
@@ -157,14 +169,12 @@ class ListenerEnginesTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "ssl.enabled.protocols=TLSv1.2 | BoringSSL",
+        "ssl.enabled.protocols=TLSv1.2 | the JDK's engine, because TLS 1.3 is not",
         "ssl.enabled.protocols=TLSv1.3 | BoringSSL",
         "ssl.keymanager.algorithm=PKIX | BoringSSL",
         "ssl.trustmanager.algorithm=SunX509 | BoringSSL",
-        "ssl.enabled.protocols=TLSv1.2 ssl.cipher.suites=TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256 | BoringSSL",
-        "ssl.enabled.protocols=TLSv1.2 ssl.cipher.suites=TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256,TLS_DHE_RSA_WITH_AES_128_GCM_SHA256 | the JDK's engine, because BoringSSL cannot offer",
         "ssl.cipher.suites=TLS_AES_256_GCM_SHA384 | the JDK's engine, because BoringSSL cannot offer",
-        "ssl.enabled.protocols=TLSv1.1,TLSv1.2 | the JDK's engine, because ssl.enabled.protocols",
+        "ssl.cipher.suites=TLS_AES_128_GCM_SHA256,TLS_AES_256_GCM_SHA384,TLS_CHACHA20_POLY1305_SHA256 | BoringSSL",
         "ssl.provider=SunJSSE | the JDK's engine, because ssl.provider",
         "ssl.secure.random.implementation=DRBG | the JDK's engine, because ssl.secure.random",
         "ssl.engine.factory.class=org.apache.kafka.common.security.ssl.DefaultSslEngineFactory | the JDK's engine, because ssl.engine.factory.class"
@@ -200,10 +210,19 @@ class ListenerEnginesTest {
     assertThat(anonymous.server.outcome).contains("sent no certificate");
     assertThat(anonymous.client.outcome).contains("or wants one");
 
-    String old = "ssl.enabled.protocols=TLSv1.2";
+    Ends newer =
+        connect(
+            trusting,
+            engines(
+                server,
+                configs(node()),
+                TLS_12,
+                "ssl.cipher.suites=TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"));
+    assertThat(newer.server.outcome).contains("a common entry");
+
     Ends versions =
         connect(
-            engines(client, configs(null, node()), old),
+            engines(client, configs(null, node()), TLS_12),
             engines(server, configs(node()), "ssl.enabled.protocols=TLSv1.3"));
     assertThat(versions.client.outcome).contains("a common entry");
     assertThat(versions.server.outcome).contains("a common entry");
@@ -211,9 +230,131 @@ class ListenerEnginesTest {
     String suite = "ssl.cipher.suites=TLS_ECDHE_ECDSA_WITH_AES_";
     Ends suites =
         connect(
-            engines(client, configs(null, node()), old, suite + "128_GCM_SHA256"),
-            engines(server, configs(node()), old, suite + "256_GCM_SHA384"));
+            engines(client, configs(null, node()), TLS_12, suite + "128_GCM_SHA256"),
+            engines(server, configs(node()), TLS_12, suite + "256_GCM_SHA384"));
     assertThat(suites.server.outcome).contains("a common entry");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"AUTO", "BORINGSSL"})
+  void aClientWithOnlyASuiteThatBoringSslLacksConnects(EngineChoice server) {
+    ListenerEngines old = engines(JDK, configs(null, node()), TLS_12, CBC_SUITE);
+
+    assertThat(connect(old, engines(server, configs(node()))).client.outcome).isEqualTo("CN=node");
+  }
+
+  @Test
+  void aPeerWithOnlyASuiteThatBoringSslLacksIsReachedByTheRetry() {
+    ListenerEngines from = engines(AUTO, configs(null, node()));
+    ListenerEngines old = engines(JDK, configs(node()), TLS_12, CBC_SUITE);
+    connect(from, old);
+
+    assertThat(connect(from, old).client.outcome).isEqualTo("CN=node");
+  }
+
+  @Test
+  void aClientHelloThatArrivesInPiecesStillGetsBoringSsl() {
+    ListenerEngines both = engines(AUTO, configs(node(), node()), "ssl.client.auth=required");
+
+    Ends ends = connect(both, "localhost", both, 1);
+
+    assertThat(ends.server.outcome).isEqualTo("CN=node");
+    assertThat(ends.server.usedBoringSsl).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "jdk.tls.disabledAlgorithms, x25519, false",
+    "jdk.tls.disabledAlgorithms, RSASSA-PSS, false",
+    "jdk.tls.disabledAlgorithms, EC keySize < 384, false",
+    "jdk.tls.disabledAlgorithms, include jdk.tls.alpnCharset, false",
+    "jdk.tls.disabledAlgorithms, include jdk.undefined, true",
+    "jdk.tls.disabledAlgorithms, 'TLSv1.2, DH keySize < 2048, TLS_RSA_*', true",
+    "jdk.tls.disabledAlgorithms, ecdsa_sha1 usage HandshakeSignature, true",
+    "jdk.tls.keyLimits, AES/GCM/NoPadding KeyUpdate 2^30, false"
+  })
+  void aSecurityPropertyThatBoringSslWouldIgnoreKeepsTheJdksEngine(
+      String key, String entry, boolean isBoringSsl) {
+    loadTheJdksPolicy();
+    String before = Security.getProperty(key);
+    Security.setProperty(key, before + ", " + entry);
+    try {
+      assertEngineOfBothEnds(isBoringSsl, key);
+    } finally {
+      Security.setProperty(key, before);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "jdk.tls.namedGroups, secp384r1",
+    "jdk.tls.server.protocols, TLSv1.3",
+    "jdk.tls.client.SignatureSchemes, ecdsa_secp256r1_sha256",
+    "jsse.enableSNIExtension, false"
+  })
+  void aSystemPropertyOfTheJdksEngineKeepsThatEngine(String key, String value) {
+    loadTheJdksPolicy();
+    System.setProperty(key, value);
+    try {
+      assertEngineOfBothEnds(false, key);
+    } finally {
+      System.clearProperty(key);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, false", "100, true"})
+  void aProviderAheadOfTheJdksOwnKeepsTheJdksEngine(int position, boolean isBoringSsl) {
+    Security.insertProviderAt(new Provider("Certified", "1", "stands for FIPS") {}, position);
+    try {
+      assertEngineOfBothEnds(isBoringSsl, "security provider");
+    } finally {
+      Security.removeProvider("Certified");
+    }
+  }
+
+  /** The JDK reads its policy once, and must not keep a test's policy for the other tests. */
+  private static void loadTheJdksPolicy() {
+    ListenerEngines both = engines(JDK, configs(node(), node()), "ssl.client.auth=required");
+    connect(both, both);
+  }
+
+  private static void assertEngineOfBothEnds(boolean isBoringSsl, String cause) {
+    ListenerEngines both = engines(BORINGSSL, configs(node(), node()));
+
+    Ends ends = connect(both, both);
+
+    assertThat(ends.client.outcome).isEqualTo("CN=node");
+    assertThat(List.of(ends.client.usedBoringSsl, ends.server.usedBoringSsl))
+        .containsOnly(isBoringSsl);
+    assertThat(both.description()).contains(isBoringSsl ? "BoringSSL" : cause);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"BORINGSSL", "JDK"})
+  void aSessionDoesNotOutliveTheTrustStoreThatAcceptedIt(EngineChoice server) {
+    String auth = "ssl.client.auth=required";
+    ListenerEngines from = engines(JDK, configs(alice(), node()));
+    assertThat(connect(from, engines(server, configs(node(), alice()), auth)).server.outcome)
+        .isEqualTo("CN=Alice,OU=Sales");
+
+    Ends ends = connect(from, engines(server, configs(node(), node()), auth));
+
+    assertThat(ends.server.outcome).contains("sent no certificate");
+  }
+
+  @Test
+  void theNativeEngineIsFreedWhenItsChannelClosesAfterAFailure() {
+    End client = new End();
+    SSLEngine engine =
+        engines(AUTO, configs(null, node())).connecting(client.channel.alloc(), "localhost", 9092);
+    client.handshake(reason -> {}).connect(engine, 1);
+
+    client.channel.writeInbound(Unpooled.wrappedBuffer(new byte[100]));
+    client.channel.finishAndReleaseAll();
+
+    assertThat(client.outcome).contains("does not speak TLS");
+    assertThat(((ReferenceCounted) engine).refCnt()).isZero();
   }
 
   @Test

@@ -86,6 +86,18 @@ class TlsHandshakeTest {
   }
 
   @Test
+  void aPartialClientHelloIsReleasedAtTheTimeout() {
+    EmbeddedChannel channel = accept();
+    ByteBuf partial = Unpooled.wrappedBuffer(new byte[] {22, 3, 3, 1, 0, 1});
+    channel.writeInbound(partial);
+
+    advance(channel, ListenerTls.HANDSHAKE_TIMEOUT_MS);
+
+    assertThat(failures).containsExactly("the handshake timed out.");
+    assertThat(partial.refCnt()).isZero();
+  }
+
+  @Test
   void theOldestHandshakeIsEvictedForANewOne() {
     List<EmbeddedChannel> channels = new ArrayList<>();
     for (int i = 0; i < ListenerTls.MAX_HANDSHAKES + 2; i++) {
