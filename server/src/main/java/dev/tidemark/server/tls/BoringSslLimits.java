@@ -27,6 +27,14 @@ final class BoringSslLimits {
 
   private static final List<String> JDK_KEYS =
       List.of(SslConfigs.SSL_PROVIDER_CONFIG, SslConfigs.SSL_SECURE_RANDOM_IMPLEMENTATION_CONFIG);
+  private static final List<String> MANAGER_KEYS =
+      List.of(
+          SslConfigs.SSL_KEYMANAGER_ALGORITHM_CONFIG, SslConfigs.SSL_TRUSTMANAGER_ALGORITHM_CONFIG);
+
+  /** The JDK's own. Another may have keys outside the store, or leave host names to the engine. */
+  private static final Set<String> MANAGERS = Set.of("SUNX509", "NEWSUNX509", "PKIX");
+
+  private static final int DIGITAL_SIGNATURE_BIT = 0;
   private static final Set<String> STORE_TYPES = Set.of("JKS", "PKCS12");
   private static final Set<Integer> CURVE_BITS = Set.of(256, 384);
   private static final String SIGNATURES = "SHA(1|224|256|384|512)with(RSA|ECDSA)|RSASSA-PSS";
@@ -53,6 +61,12 @@ final class BoringSslLimits {
         return key + " is set";
       }
     }
+    for (String key : MANAGER_KEYS) {
+      if (configs.get(key) instanceof String name
+          && !MANAGERS.contains(name.toUpperCase(Locale.ROOT))) {
+        return key + " is " + name;
+      }
+    }
     if (!List.of(template.getEnabledProtocols()).contains(TLS_13)) {
       return "TLS 1.3 is not enabled";
     }
@@ -72,11 +86,20 @@ final class BoringSslLimits {
       if (chain != null && ++count > 1) {
         return "the key store has several keys";
       }
+      if (chain != null && !maySign((X509Certificate) chain[0])) {
+        return "the certificate's key usage lacks digitalSignature";
+      }
       if (chain != null && !isVerifiable(chain)) {
         return "BoringSSL needs an RSA, P-256 or P-384 key, in a chain that is signed with RSA or ECDSA";
       }
     }
     return null;
+  }
+
+  /** BoringSSL always checks this; the JDK does not if a peer trusts the certificate itself. */
+  private static boolean maySign(X509Certificate own) {
+    boolean[] usage = own.getKeyUsage();
+    return usage == null || usage[DIGITAL_SIGNATURE_BIT];
   }
 
   private static boolean isVerifiable(Certificate[] chain) {

@@ -76,7 +76,7 @@ public final class TlsErrors {
    */
   static boolean mayNeedJdkEngine(String reason) {
     String text = reason.toLowerCase(Locale.ROOT);
-    return Stream.of("handshake_failure", "internal_error", "algorithm", "protocol")
+    return Stream.of("handshake_failure", "internal_error", "algorithm", "key_usage", "protocol")
         .anyMatch(text::contains);
   }
 

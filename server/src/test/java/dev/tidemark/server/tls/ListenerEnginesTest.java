@@ -6,6 +6,7 @@ import static dev.tidemark.server.tls.EngineChoice.JDK;
 import static dev.tidemark.server.tls.TestCertificates.alice;
 import static dev.tidemark.server.tls.TestCertificates.configs;
 import static dev.tidemark.server.tls.TestCertificates.node;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
@@ -13,12 +14,16 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCounted;
+import java.security.KeyStore;
 import java.security.Provider;
 import java.security.Security;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactorySpi;
+import javax.net.ssl.ManagerFactoryParameters;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -147,7 +152,10 @@ class ListenerEnginesTest {
     "-keyalg RSA, true",
     "-groupname secp384r1, true",
     "-groupname secp521r1, false",
-    "-keyalg Ed25519, false"
+    "-keyalg Ed25519, false",
+    "-ext KU=digitalSignature, true",
+    "-ext KU=keyCertSign, false",
+    "-keyalg RSA -ext KU=keyEncipherment, false"
   })
   void nodesWithDifferentKindsOfKeysConnectInBothDirections(String options, boolean isVerifiable) {
     SelfSigned other = TestCertificates.withKey(options);
@@ -310,6 +318,49 @@ class ListenerEnginesTest {
       assertEngineOfBothEnds(isBoringSsl, "security provider");
     } finally {
       Security.removeProvider("Certified");
+    }
+  }
+
+  @Test
+  void aKeyManagerOfAnotherProviderSuppliesTheCertificateWithoutAKeyStore() throws Exception {
+    CheckedEngineFactory stores = new CheckedEngineFactory();
+    stores.configure(TlsCredentials.parse(configs(alice())));
+    KeyManager[] keys = requireNonNull(stores.keyManagers()).getKeyManagers();
+    Security.addProvider(new AgentProvider(keys));
+    try {
+      ListenerEngines from = engines(AUTO, configs(null, node()), "ssl.keymanager.algorithm=Agent");
+      ListenerEngines to = engines(AUTO, configs(node(), alice()), "ssl.client.auth=requested");
+
+      assertThat(connect(from, to).server.outcome).isEqualTo("CN=Alice,OU=Sales");
+    } finally {
+      Security.removeProvider("Agent");
+    }
+  }
+
+  /** Supplies keys from elsewhere than a key store, as a SPIFFE provider does. */
+  private static final class AgentProvider extends Provider {
+    private static final long serialVersionUID = 1;
+
+    AgentProvider(KeyManager[] keys) {
+      super("Agent", "1", "keys without a store");
+      putService(
+          new Service(this, "KeyManagerFactory", "Agent", "unused", null, null) {
+            @Override
+            public Object newInstance(Object parameter) {
+              return new KeyManagerFactorySpi() {
+                @Override
+                protected void engineInit(KeyStore store, char[] password) {}
+
+                @Override
+                protected void engineInit(ManagerFactoryParameters parameters) {}
+
+                @Override
+                protected KeyManager[] engineGetKeyManagers() {
+                  return keys;
+                }
+              };
+            }
+          });
     }
   }
 
