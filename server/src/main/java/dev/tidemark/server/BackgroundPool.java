@@ -176,11 +176,16 @@ public final class BackgroundPool {
 
   private void work() {
     for (Object queue = nextQueue(); queue != null; queue = nextQueue()) {
-      Runnable task = pollTask(queue);
-      if (task != null) {
-        task.run();
-      }
+      runNext(queue);
       finished(queue);
+    }
+  }
+
+  /** A method of its own, or an idle thread would keep its last task and all that it refers to. */
+  private void runNext(Object queue) {
+    Runnable task = pollTask(queue);
+    if (task != null) {
+      task.run();
     }
   }
 
