@@ -189,6 +189,24 @@ class TieredStoreFaultsTest extends TieredFixture {
   }
 
   @Test
+  void theClaimOfAnIncompleteCopyGivesUpNothing() throws IOException {
+    start(Map.of());
+    write(cluster, 0, 120);
+    String last = objectKeys().get(objectKeys().size() - 1);
+    byte[] copied = bucket().objects().get(last);
+
+    useWrongBucket(
+        2_000,
+        () -> {
+          bucket().objects().put(last, copied);
+          cluster.configure(ConfigResource.Type.BROKER, "", RemoteKeys.CLAIM, "too-early");
+        });
+
+    assertThat(tiers().bucketStatus().state()).isEqualTo(BucketStatus.State.OK);
+    assertThat(readFrom(cluster, 0)).isEqualTo(values(0, 120));
+  }
+
+  @Test
   void aRecentTimestampNeedsNoStore() throws IOException {
     start(Map.of(), "local.retention.bytes", "6000");
     writeNow(0, 200);

@@ -121,8 +121,10 @@ final class Steward {
           "%s has none of this cluster's history, so it may be the wrong bucket. If the history is lost, delete its records first."
               .formatted(store.url()));
     }
-    store.put(OwnerObject.KEY, own.content());
-    return new Outcome(own.token(), "");
+    // Nobody else has deleted from a bucket that only lacks its owner object, so the token stays.
+    String token = found == null && !held.isEmpty() ? held : own.token();
+    store.put(OwnerObject.KEY, new OwnerObject(token, own.activeUntilMs()).content());
+    return new Outcome(token, "");
   }
 
   private void onClaimed(TierMarks.Owner before, String claim, Outcome outcome) {
