@@ -89,7 +89,7 @@ final class VoterLocator {
       return;
     }
     Set<QuorumAddress> places = new LinkedHashSet<>(config.listed().candidates(stored.port()));
-    if (reports) {
+    if (reports || respondsAt(stored)) {
       places.add(stored);
     }
     places.addAll(reported.recent());
@@ -98,6 +98,12 @@ final class VoterLocator {
     places.remove(config.address());
     places.forEach(address -> candidates.computeIfAbsent(address, Candidate::new).ask(reports));
     closeUnused();
+  }
+
+  /** Whether the voter with this stored address was there when it was last asked. */
+  private boolean respondsAt(QuorumAddress stored) {
+    Candidate candidate = candidates.get(stored);
+    return candidate != null && candidate.isStored;
   }
 
   private void closeUnused() {
@@ -119,6 +125,7 @@ final class VoterLocator {
     private final QuorumAddress address;
     private final PeerConnection connection;
     private int nodeId;
+    private boolean isStored;
     private List<QuorumAddress> referrals = List.of();
     private long lastWantedMs;
     private long nextRequestMs = Long.MIN_VALUE;
@@ -153,24 +160,28 @@ final class VoterLocator {
       referrals = ReportedAddresses.in(response);
       var responder = Optional.ofNullable(ControllerStatus.of(response));
       responder.ifPresent(status -> nodeId = status.nodeId());
+      Optional<QuorumAddress> own =
+          responder.filter(status -> status.nodeId() != config.nodeId()).flatMap(storedAddress);
+      isStored = own.filter(address::equals).isPresent();
+      if (isStored) {
+        foundByStored.remove(address); // whatever was found in its place is a copy
+      }
       QuorumAddress stored =
-          responder
-              .filter(status -> status.nodeId() != config.nodeId())
-              .flatMap(storedAddress)
-              .filter(old -> !old.equals(address) && !config.listed().contains(old))
-              .orElse(null);
+          own.filter(old -> !respondsAt(old) && !config.listed().contains(old)).orElse(null);
       if (stored != null && equals(foundByStored.get(stored))) {
         return;
       }
       forget();
       if (stored != null && foundByStored.putIfAbsent(stored, this) == null) {
         LOG.info("The voter that is stored as {} responds at {}", stored.text(), address.text());
+        candidates.computeIfAbsent(stored, Candidate::new).ask(false);
       }
     }
 
     @Override
     public void onFailed(PeerConnection.Failure failure) {
       referrals = List.of();
+      isStored = false;
       forget();
     }
 

@@ -81,8 +81,12 @@ class VoterLocatorTest {
   }
 
   private RaftChannel afterSearch(Map<String, String> otherLists) {
+    return afterSearch(otherLists, 3);
+  }
+
+  private RaftChannel afterSearch(Map<String, String> otherLists, int idAtStored) {
     run(2, "new2");
-    run(3, "old2");
+    run(idAtStored, "old2");
     Map<String, String> configs = new HashMap<>(otherLists);
     configs.put("listeners", "PLAINTEXT://new1:9092,CONTROLLER://new1:9093");
     configs.put("controller.listener.names", "CONTROLLER");
@@ -142,6 +146,13 @@ class VoterLocatorTest {
     sendToStoredAddress(afterSearch(Map.of(key, list)), 2);
 
     assertThat(receivers).containsExactly(2);
+  }
+
+  @Test
+  void aCopyGetsNoRequestsWhileTheVoterRespondsAtItsStoredAddress() {
+    RaftChannel channel = afterSearch(Map.of(), 2);
+
+    assertThat(channel.locator().route(2, STORED)).isEqualTo(STORED);
   }
 
   @Test
