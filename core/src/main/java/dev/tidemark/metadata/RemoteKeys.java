@@ -100,8 +100,17 @@ public final class RemoteKeys {
     return levels.isEmpty() ? "" : levels.get(0).value();
   }
 
-  /** Rejects one of these keys on a single broker. The cluster's name is empty. */
+  /**
+   * Rejects one of these keys on a single broker, and the keys that work only in the file. The
+   * cluster's name is empty.
+   */
   static void checkResource(String name, String key) {
+    if (key.startsWith("tidemark.remote.") && !KEYS.containsKey(key)) {
+      throw new RejectedException(
+          Errors.INVALID_CONFIG,
+          key
+              + " cannot be set here: set it in server.properties of every node, and restart them.");
+    }
     if (KEYS.containsKey(key) && !name.isEmpty()) {
       throw new RejectedException(
           Errors.INVALID_CONFIG,

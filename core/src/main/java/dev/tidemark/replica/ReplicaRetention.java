@@ -96,7 +96,9 @@ public final class ReplicaRetention {
       int deleted = deletion.run();
       if (deleted > 0) {
         LOG.info(
-            "[Log partition={}, dir={}] Deleting {} segments due to retention; incremented log start offset to {}",
+            log.config().isTiered()
+                ? "[Log partition={}, dir={}] Deleting {} local segments that are uploaded or expired; incremented local log start offset to {}"
+                : "[Log partition={}, dir={}] Deleting {} segments due to retention; incremented log start offset to {}",
             log.id(),
             log.dir().path(),
             deleted,

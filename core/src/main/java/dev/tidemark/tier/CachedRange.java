@@ -12,8 +12,10 @@ final class CachedRange {
   /** How long a range keeps its place for a reader while others wait. */
   private static final long PINNED_MS = 2_000;
 
-  /** A response that is unsent for this long gives way to readers that wait. */
-  private static final long STALLED_MS = 10_000;
+  /** A response that is unsent for a client's default request timeout gives way to others. */
+  private static final long STALLED_MS = 30_000;
+
+  private static final long ABANDONED_MS = 10_000;
 
   private static final long NEVER = Long.MAX_VALUE;
 
@@ -76,7 +78,7 @@ final class CachedRange {
   /** Whether nobody is likely to need it. */
   boolean isSpent() {
     forgetReleased();
-    return content.isDone() && (isReadToEnd || content.idleMs() >= STALLED_MS) && reads.isEmpty();
+    return content.isDone() && (isReadToEnd || content.idleMs() >= ABANDONED_MS) && reads.isEmpty();
   }
 
   void evict() {

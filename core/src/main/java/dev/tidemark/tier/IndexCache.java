@@ -22,6 +22,9 @@ final class IndexCache<K, V> {
   /** Beyond this multiple of the budget, new readers wait for those that have their entries. */
   private static final int OVERSHOOT = 3;
 
+  /** An entry of this age gives way to a reader that was refused, so that readers take turns. */
+  private static final long TURN_MS = 10_000;
+
   private static final long MIN_LIMIT_BYTES = 1 << 20;
   private static final String FULL =
       "Too much history is being read at once. This part follows later.";
@@ -46,24 +49,25 @@ final class IndexCache<K, V> {
     if (entry == null
         || entry.isDueForRetry()
         || (entry.peek() != null && isOutdated.test(entry))) {
+      boolean hasWaited = entry != null && entry.peek() == null;
       entry = new Download<>(shard);
-      admit(entry, start);
+      admit(entry, hasWaited, start);
       entries.put(key, entry);
       trimLater();
     }
     return entry;
   }
 
-  private void admit(Download<V> entry, Consumer<Reply<V>> start) {
+  private void admit(Download<V> entry, boolean hasWaited, Consumer<Reply<V>> start) {
 
-    if (isFull()) {
+    if (!findsRoom(hasWaited)) {
       entry.fail(new IOException(FULL));
       return;
     }
     start.accept(
         Reply.of(
             value -> {
-              if (isFull()) {
+              if (!findsRoom(hasWaited)) {
                 entry.fail(new IOException(FULL));
               } else {
                 bytes += bytesOf.applyAsLong(value);
@@ -71,6 +75,18 @@ final class IndexCache<K, V> {
               }
             },
             entry::fail));
+  }
+
+  private boolean findsRoom(boolean mayEvict) {
+    Iterator<Download<V>> oldest = entries.values().iterator();
+    while (mayEvict && isFull() && oldest.hasNext()) {
+      Download<V> entry = oldest.next();
+      if (entry.peek() != null && entry.ageMs() >= TURN_MS) {
+        bytes -= bytesOf(entry);
+        oldest.remove();
+      }
+    }
+    return !isFull();
   }
 
   private boolean isFull() {

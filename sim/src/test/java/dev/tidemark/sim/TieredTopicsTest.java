@@ -131,6 +131,31 @@ class TieredTopicsTest extends TieredFixture {
   }
 
   @Test
+  void noKeyExpiresInATieredTopicThatItsBrokerWouldCompact() throws IOException {
+    cluster = new ClusterDriver(1, 1, BUCKET);
+    cluster.configure(ConfigResource.Type.BROKER, "1", "log.cleanup.policy", "compact");
+    cluster.create(T, List.of(1), "internal.segment.bytes", "1000");
+    long oldMs = wallMs() - 8 * 86_400_000L;
+    for (int i = 0; i < 40; i++) {
+      var record = new SimpleRecord(oldMs, new byte[] {(byte) i}, new byte[3]);
+      cluster.produceAll(1, T, MemoryRecords.withRecords(Compression.NONE, record));
+    }
+
+    assertThat(configure("remote.storage.enable", "true")).isEqualTo(Errors.NONE);
+    cluster.runForMs(SETTLE_MS);
+
+    assertThat(readFrom(cluster, 0)).hasSize(40);
+  }
+
+  @Test
+  void aKeyThatWorksOnlyInTheFileIsRejectedOnTheCluster() throws IOException {
+    start(Map.of());
+
+    assertThat(cluster.configure(ConfigResource.Type.BROKER, "", "tidemark.remote.key.file", "/k"))
+        .isEqualTo(Errors.INVALID_CONFIG);
+  }
+
+  @Test
   void aSearchOfManyPartitionsMayTakeLongWhileTheStoreResponds() throws IOException {
     int partitions = 100;
     cluster = new ClusterDriver(1, 1, BUCKET);

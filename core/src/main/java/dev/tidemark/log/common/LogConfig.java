@@ -195,16 +195,21 @@ public final class LogConfig implements Cloneable {
     return with(s -> s.retentionBytes = value);
   }
 
-  /** cleanup.policy contains delete. */
+  /** Whether the log's start may rise: cleanup.policy contains delete, or a bucket has the rest. */
   public boolean delete() {
     return delete || (compact && isTiered());
+  }
+
+  /** Whether retention applies. A key that compaction would keep must not expire in a bucket. */
+  public boolean expires() {
+    return delete;
   }
 
   public LogConfig withDelete(boolean value) {
     return with(s -> s.delete = value);
   }
 
-  /** cleanup.policy contains compact. A broker's default of compact is delete to a tiered topic. */
+  /** cleanup.policy contains compact. A tiered topic ignores a broker's default of compact. */
   public boolean compact() {
     return compact && !isTiered();
   }

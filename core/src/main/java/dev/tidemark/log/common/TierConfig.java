@@ -28,7 +28,8 @@ public record TierConfig(
           TopicConfig.LOCAL_LOG_RETENTION_MS_CONFIG,
           TopicConfig.LOCAL_LOG_RETENTION_BYTES_CONFIG,
           TopicConfig.REMOTE_COPY_LAG_MS_CONFIG,
-          TopicConfig.REMOTE_COPY_LAG_BYTES_CONFIG);
+          TopicConfig.REMOTE_COPY_LAG_BYTES_CONFIG,
+          TopicConfig.REMOTE_LOG_DELETE_ON_DISABLE_CONFIG); // only the controller reads it
 
   /** A copy with another value for one of the {@link #KEYS}. */
   public TierConfig with(String key, String value) {

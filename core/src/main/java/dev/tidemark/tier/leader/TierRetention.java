@@ -120,7 +120,7 @@ final class TierRetention {
     if (!context.proofs().mayServe(leader)) {
       return false;
     }
-    boolean applies = log.config().delete() && !log.config().isRestoring();
+    boolean applies = log.config().expires() && !log.config().isRestoring();
     long offset = applies ? expiredWithoutBucket(mark) : SegmentAges.NONE;
     if (offset >= mark.endOffset() && offset > mark.startOffset()) {
       Probe.TIER_EXPIRED_WITHOUT_BUCKET.reached();
