@@ -41,7 +41,13 @@ class ContentsTest(unittest.TestCase):
     def test_the_image_is_for_this_processor_and_has_native_code_for_both(self) -> None:
         own = {"x86_64": "amd64", "aarch64": "arm64"}[os.uname().machine]
         self.assertEqual(self.config["architecture"], own)
-        for library in ("netty-transport-native", "netty-tcnative", "snappy", "zstd", "lz4"):
+        for library in (
+            "netty-transport-native",
+            "netty-tcnative",
+            "snappy",
+            "zstd",
+            "lz4",
+        ):
             names = [
                 name
                 for path, jar in self.files.items()

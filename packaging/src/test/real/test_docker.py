@@ -33,7 +33,9 @@ class DockerTest(unittest.TestCase):
         return load
 
     def test_a_single_node_keeps_its_data_to_itself(self) -> None:
-        self.assertIn("Hello, tide\n", sh(documented("start/packages.md", "Containers")[1]))
+        self.assertIn(
+            "Hello, tide\n", sh(documented("start/packages.md", "Containers")[1])
+        )
         data = Path("/var/lib/docker/volumes/tidemark/_data/data")
         shared = [one for one in (data, *data.rglob("*")) if one.stat().st_mode & 0o027]
         self.assertEqual(shared, [], "only the node's user and group may read its data")

@@ -110,7 +110,8 @@ class SystemdTest(unittest.TestCase):
             f"cp {CONFIG} /tmp/good; sed -i 's/^log.retention.hours=.*/log.retention.hours=7d/' {CONFIG}"
         )
         self.assertIn(
-            "7d", sh(documented("start/packages.md", "Changing a config")[0], fails=True)
+            "7d",
+            sh(documented("start/packages.md", "Changing a config")[0], fails=True),
         )
         self.assertEqual(unit("ActiveState"), "active")
         sh("systemctl restart tidemark", fails=True)
