@@ -89,9 +89,13 @@ final class RangeCache {
   /** Downloads ranges whose first is missing, unless that would keep other readers waiting. */
   void readAhead(LogId log, RemoteObject object, List<Footer.Range> ranges) {
     List<CachedRange> run = missingOf(runOf(log, object, ranges));
-    if (waiting.isEmpty() && makeRoom(bytesOf(run), maxBytes * 3 / 4, CachedRange::isSpent)) {
+    if (waiting.isEmpty() && makeRoom(bytesOf(run), maxReadAheadBytes(), CachedRange::isSpent)) {
       start(run);
     }
+  }
+
+  long maxReadAheadBytes() {
+    return maxBytes * 3 / 4;
   }
 
   private List<CachedRange> missingOf(List<CachedRange> run) {

@@ -13,8 +13,8 @@ final class RangeReader {
   /** The most that a reader waits for. */
   private static final int MAX_DEMAND_BYTES = 1 << 20;
 
-  private static final int MAX_REQUEST_BYTES = 4 << 20;
-  private static final int MAX_WINDOW_BYTES = 16 << 20;
+  private static final int MAX_REQUEST_BYTES = 8 << 20;
+  private static final int MAX_WINDOW_BYTES = 24 << 20;
 
   private final Downloads downloads;
   private final RangeCache cache;
@@ -113,7 +113,8 @@ final class RangeReader {
   void readAhead(List<Catalog.Span> spans, long endOffset) {
     int window = sources.stream().mapToInt(source -> source.window).max().orElse(0);
     boolean hasWaited = sources.stream().anyMatch(CachedRange::hasDelayedReader);
-    window = Math.min(MAX_WINDOW_BYTES, Math.max(bytes, hasWaited ? 2 * window : window));
+    int maxWindow = (int) Math.min(MAX_WINDOW_BYTES, cache.maxReadAheadBytes());
+    window = Math.min(maxWindow, Math.max(bytes, hasWaited ? 2 * window : window));
     long ahead = 0;
     for (Catalog.Span span : spans) {
       long from = Math.max(nextOffset, span.startOffset());
