@@ -58,6 +58,7 @@ class RunbookTest {
             "Forgery",
             "MetadataDamage",
             "QuorumLoss",
-            "ReplicaDamage");
+            "ReplicaDamage",
+            "TieredEndings");
   }
 }

@@ -3,9 +3,11 @@ package dev.tidemark.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.tidemark.cli.CommandUnderTest;
 import dev.tidemark.env.ObjectStore;
 import dev.tidemark.server.s3.SeaweedFs;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -136,6 +139,20 @@ final class TieredCluster implements AutoCloseable {
           return !found.isEmpty();
         });
     return found.get(0);
+  }
+
+  /** Waits for a finding, and runs the command in it that starts with the subcommand. */
+  CommandUnderTest follow(String check, String subcommand) throws Exception {
+    JsonNode finding = awaitFinding(check);
+    String line =
+        Stream.of(finding.get("remedy").asText(), finding.get("command").asText())
+            .filter(text -> text.contains("tidemark " + subcommand))
+            .findFirst()
+            .orElseThrow()
+            .replaceFirst(".*tidemark ", "");
+    return line.contains("--bootstrap-server")
+        ? CommandUnderTest.run(InputStream.nullInputStream(), line.split(" "))
+        : nodes.command(line);
   }
 
   @Override

@@ -113,15 +113,14 @@ class TieredCopiesIT {
       node.awaitReady();
       cluster.admin().deleteTopics(List.of("dropped")).all().get();
 
-      assertThat(tiered.awaitFinding("remote-unclaimed").get("command").asText())
-          .contains("remote claim");
+      tiered.awaitFinding("remote-unclaimed");
       long sinceMs = unclaimedMs(cluster);
       cluster.await(
           "ten passes", () -> unclaimedMs(cluster) > sinceMs + 10 * TieredCluster.TASK_INTERVAL_MS);
       requireRecords(cluster, "orders", 0, RECORDS);
       assertThat(tiered.keysOf(dropped)).isEqualTo(keys);
 
-      assertThat(cluster.command("remote claim").requireSuccess().out())
+      assertThat(tiered.follow("remote-unclaimed", "remote claim").requireSuccess().out())
           .contains("owns", "No history was lost");
 
       cluster.await("the deletion", () -> tiered.keysOf(dropped).isEmpty());

@@ -17,9 +17,13 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -163,20 +167,40 @@ class TieredStorageIT {
     tiered.fill("holed");
     tiered.objects.delete(tiered.keysOf(cluster.describe("holed").topicId()).get(0));
 
-    JsonNode finding;
     try (Kcat reader =
         new Kcat(cluster.connection(""), List.of("-C", "-t", "holed", "-o", "beginning"))) {
-      finding = tiered.awaitFinding("remote-object-damaged");
+      tiered.awaitFinding("remote-object-damaged");
       assertThat(reader.lines()).isEmpty();
     }
-    cluster
-        .command(finding.get("remedy").asText().replaceFirst(".*: tidemark ", ""))
-        .requireSuccess();
+    tiered.follow("remote-object-damaged", "topic delete-records").requireSuccess();
 
     int start = (int) tiered.offset("holed", OffsetSpec.earliest());
     assertThat(start).isBetween(1, RECORDS / 2);
     requireRecords(cluster, "holed", start, RECORDS);
     assertThat(cluster.command("doctor").out()).doesNotContain("remote-object-damaged");
+  }
+
+  @Test
+  void doctorNamesTheTransactionThatHoldsUpUploads() throws Exception {
+    tiered.fill("held");
+    try (var producer =
+        new KafkaProducer<>(
+            Map.<String, Object>of(
+                "bootstrap.servers", cluster.bootstrap(), "transactional.id", "held"),
+            new StringSerializer(),
+            new StringSerializer())) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      producer.send(new ProducerRecord<>("held", "undecided")).get();
+      tiered.produce("held", RECORDS, 2 * RECORDS);
+
+      assertThat(tiered.follow("remote-upload-overdue", "remote status").out())
+          .contains("a transaction is open");
+      producer.commitTransaction();
+    }
+
+    tiered.awaitLocalStart("held", RECORDS + RECORDS / 2);
+    assertThat(cluster.command("doctor").out()).doesNotContain("a transaction is open");
   }
 
   @Test

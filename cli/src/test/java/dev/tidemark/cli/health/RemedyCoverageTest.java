@@ -22,15 +22,21 @@ class RemedyCoverageTest {
         inChecks(
             "(?:(?:[\"']|run: )tidemark |SuggestedCommand\\.of\\(\\s*\")([a-z][a-z-]*(?: [a-z][a-z-]*)?)");
     assertThat(suggested)
-        .containsExactlyInAnyOrderElementsOf(
-            matches("src/test/java", FOLLOWED + "\"[a-z-]+\",\\s*\"([a-z -]+)\""));
+        .containsExactlyInAnyOrderElementsOf(inTests(FOLLOWED + "\"[a-z-]+\",\\s*\"([a-z -]+)\""));
   }
 
   @Test
   void everyCheckHasItsRemedyFollowed() throws IOException {
     Set<String> checks = inChecks("\"([a-z]+(?:-[a-z]+)+)\"");
-    checks.removeAll(matches("src/test/java", FOLLOWED + "\"([a-z-]+)\""));
+    checks.removeAll(inTests(FOLLOWED + "\"([a-z-]+)\""));
     assertThat(checks).isEmpty();
+  }
+
+  /** The remedies of tiered storage need a store, which only the system tests have. */
+  private static Set<String> inTests(String regex) throws IOException {
+    Set<String> found = matches("src/test/java", regex);
+    found.addAll(matches("../system-tests/src/test/java/dev/tidemark/process", regex));
+    return found;
   }
 
   private static Set<String> inChecks(String regex) throws IOException {
