@@ -315,7 +315,7 @@ class TieredTopicsTest extends TieredFixture {
     long before = bucket().downloadedBytes();
 
     long[] positions = new long[partitions];
-    for (int fetches = 0; LongStream.of(positions).sum() < partitions * records; fetches++) {
+    for (int fetches = 0; LongStream.of(positions).sum() < (long) partitions * records; fetches++) {
       assertThat(fetches).isLessThan(2_000);
       var response =
           (FetchResponseData)
