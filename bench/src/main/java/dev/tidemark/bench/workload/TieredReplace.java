@@ -37,7 +37,7 @@ final class TieredReplace extends Workload {
       Cluster cluster = setup.cluster;
       Topic topic = setup.topics.create(PARTITIONS, 1, config);
       long records = PARTITIONS + WriteLoad.fill(topic, trial.sizing.count(10_500));
-      long maxBytes = cluster.size() * PARTITIONS * (localBytes + 2L * SEGMENT_BYTES);
+      long maxBytes = (localBytes + 2L * SEGMENT_BYTES) * cluster.size() * PARTITIONS;
       TieredSetup.await(() -> localBytes < 0 || bytesOnDisks(cluster, topic) <= maxBytes);
       trial.record(
           title + ", on each disk, MB", bytesOnDisks(cluster, topic) / 1e6 / cluster.size());

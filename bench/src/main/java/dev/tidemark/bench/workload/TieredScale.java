@@ -94,7 +94,7 @@ final class TieredScale extends Workload {
     trial.record(title + "committed per second", count / Trial.secondsSince(startNs));
     trial.record(
         title + "metadata log, bytes each", (metadataBytes(cluster) - metadataBytes) / count);
-    trial.record(title + "controller elections meanwhile", quorumEpoch(cluster) - epoch);
+    trial.record(title + "controller elections meanwhile", (double) (quorumEpoch(cluster) - epoch));
     setup.proxy.setRoundTripMs(TieredSetup.DELAY_MS);
   }
 
