@@ -179,7 +179,7 @@ final class TieredEndings {
 
   private void deleteTopic() {
     checks.stop();
-    cluster.delete(1, tiered.name);
+    tiered.admin(5, AdminRequests.deleteTopics(List.of(tiered.name), 5).setTimeoutMs(10_000));
     if (run.randomness.chance(50)) {
       cluster.node(1).powerLoss();
     }
