@@ -14,8 +14,6 @@ public final class RemoteConfigs {
       ConfigDefinition.ofInt("tidemark.remote.object.bytes", 64 << 20, 1024, 1 << 30);
   public static final ConfigDefinition<Long> CACHE_BYTES =
       ConfigDefinition.ofLong("tidemark.remote.cache.bytes", -1L, -1);
-  public static final ConfigDefinition<Long> MIN_LOCAL_MS =
-      ConfigDefinition.ofLong("tidemark.remote.min.local.ms", 600_000L, 0);
   public static final ConfigDefinition<Long> DELETE_DELAY_MS =
       ConfigDefinition.ofLong("tidemark.remote.delete.delay.ms", 3_600_000L, 0);
 
@@ -60,7 +58,6 @@ public final class RemoteConfigs {
           TASK_INTERVAL_MS,
           OBJECT_BYTES,
           CACHE_BYTES,
-          MIN_LOCAL_MS,
           DELETE_DELAY_MS);
 
   private RemoteConfigs() {}

@@ -129,8 +129,7 @@ final class LogAppender {
     }
     ProducerWindow.Batch duplicate = state.producers.duplicateOf(header);
     if (duplicate == null) {
-      state.producers.checkClientBatch(
-          header, state.config().isTiered() && state.logStartOffset() > 0);
+      state.producers.checkClientBatch(header);
     }
     return duplicate;
   }

@@ -15,6 +15,7 @@ import dev.tidemark.log.manifest.LogEdit;
 import dev.tidemark.log.manifest.LogEditor;
 import dev.tidemark.log.producer.ProducerSnapshots;
 import dev.tidemark.log.producer.ProducerState;
+import dev.tidemark.log.producer.ProducerWindow;
 import dev.tidemark.log.segment.PositionCache;
 import dev.tidemark.log.segment.Segment;
 import dev.tidemark.log.segment.Segments;
@@ -43,7 +44,8 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>loading or open<td>{@link #replaceEpochs}, {@link #dropLastSegment}, {@link
  *       #addEmptySegment}, {@link #truncateTo}, {@link #restartAt}
  *   <tr><td>open<td>{@link #onAppended}, {@link #completeRoll}, {@link #abandonRoll}, {@link #incrementStartOffset},
- *       {@link #dropFirstSegment}, {@link #replaceSegments}, {@link #startInsideFirstBatch}
+ *       {@link #dropFirstSegment}, {@link #replaceSegments}, {@link #startInsideFirstBatch},
+ *       {@link #restoreProducers}
  *   <tr><td>view<td>{@link #rewindView}
  * </table>
  *
@@ -370,6 +372,17 @@ final class LogState {
     epochs.clear();
     logStartOffset = offset;
     onTruncated(offset);
+  }
+
+  /** Gives an empty log the producers of the records before its start. */
+  void restoreProducers(List<ProducerWindow> windows) throws IOException {
+    require(
+        phase == Phase.OPEN && isEmpty() && producers.isEmpty(),
+        "restore producers at",
+        logEndOffset);
+    windows.forEach(producers::restore);
+    snapshots.take(logEndOffset, producers);
+    changed = true;
   }
 
   private void onTruncated(long offset) {

@@ -17,6 +17,7 @@ import dev.tidemark.log.file.NewLogDirectory;
 import dev.tidemark.log.manifest.LogEdit;
 import dev.tidemark.log.manifest.LogEditor;
 import dev.tidemark.log.producer.ProducerState;
+import dev.tidemark.log.producer.ProducerWindow;
 import dev.tidemark.log.segment.Segment;
 import dev.tidemark.protocol.batch.DecompressionBudget;
 import java.io.IOException;
@@ -354,6 +355,18 @@ public final class PartitionLog implements AutoCloseable {
       state.markChanged();
     }
     return expired;
+  }
+
+  /** Gives an empty log the producers of earlier records. The next flush makes them durable. */
+  public void restoreProducers(List<ProducerWindow> windows) throws IOException {
+    activity.touch();
+    Void unused =
+        status.change(
+            "storing the producers",
+            () -> {
+              state.restoreProducers(windows);
+              return null;
+            });
   }
 
   /** Removes producers as if they had expired; see {@link ProducerState#evictOldest}. */

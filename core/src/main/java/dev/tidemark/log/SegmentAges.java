@@ -33,25 +33,19 @@ public final class SegmentAges {
         maxOffset);
   }
 
-  /**
-   * Like {@link #expiredBelow}, for local retention. A timestamp in the future keeps nothing, and
-   * age alone removes nothing that was written within {@code minMs}.
-   */
-  public long agedBelow(long localMs, long localBytes, long minMs, long maxOffset)
-      throws IOException {
+  /** Like {@link #expiredBelow}, for local retention. A timestamp in the future keeps nothing. */
+  public long agedBelow(long localMs, long localBytes, long maxOffset) throws IOException {
     long nowMs = state.clock.expiryMs();
     return dueBelow(
-        segment -> {
-          long timestampMs = localMs < 0 ? nowMs : segment.largestTimestampMs();
-          if (localMs < 0 || (timestampMs <= nowMs && nowMs - timestampMs <= localMs)) {
-            return false;
-          }
-          long neededMs = timestampMs > nowMs ? Math.max(localMs, minMs) : minMs;
-          return neededMs == 0 || nowMs - state.dir.lastModifiedMs(segment.name()) > neededMs;
-        },
+        segment -> localMs >= 0 && nowMs - writtenMs(segment, nowMs) > localMs,
         // With 0 the active segment would always be due, and each append would become an object.
         localBytes == 0 ? 1 : localBytes,
         maxOffset);
+  }
+
+  private long writtenMs(Segment segment, long nowMs) throws IOException {
+    long timestampMs = segment.largestTimestampMs();
+    return timestampMs > nowMs ? state.dir.lastModifiedMs(segment.name()) : timestampMs;
   }
 
   /** No record below {@code offset} has a later timestamp. */

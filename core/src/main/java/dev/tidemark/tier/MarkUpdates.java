@@ -83,6 +83,18 @@ public final class MarkUpdates {
     queued.computeIfAbsent(update.id(), id -> new ArrayDeque<>(1)).add(update);
   }
 
+  /** Like {@link #change}, for a caller that tries again by itself after a failure. */
+  public void changeThen(PartitionLeader leader, Change change, Runnable onSettled) {
+    change(
+        leader,
+        change,
+        isSettled -> {
+          if (isSettled) {
+            onSettled.run();
+          }
+        });
+  }
+
   public boolean isChanging(LogId id) {
     return queued.containsKey(id) || sent.containsKey(id);
   }

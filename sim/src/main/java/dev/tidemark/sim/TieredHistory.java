@@ -68,6 +68,7 @@ final class TieredHistory {
       for (int left = 3 + randomness.nextInt(MAX_ROUNDS); left > 0; left--) {
         write(1 + randomness.nextInt(25));
         disturb();
+        both(TwinTopic::retryIdempotentWrite);
         for (int i = randomness.nextInt(5); i >= 0; i--) {
           reads.compareOnce();
         }
@@ -87,7 +88,6 @@ final class TieredHistory {
     configs.put("remote.log.manager.task.interval.ms", "" + (200 + randomness.nextInt(800)));
     configs.put("tidemark.remote.object.bytes", "" + objectBytes);
     configs.put("tidemark.remote.cache.bytes", "" + (500 << randomness.nextInt(8)));
-    configs.put("tidemark.remote.min.local.ms", "" + randomness.nextInt(2) * 1_000);
     configs.put("tidemark.remote.delete.delay.ms", "" + randomness.nextInt(2_000));
     configs.put("auto.leader.rebalance.enable", "false");
     configs.put("transaction.state.log.num.partitions", "1");
@@ -138,6 +138,7 @@ final class TieredHistory {
       switch (randomness.nextInt(8)) {
         case 0, 1 -> both(topic -> topic.writeInTransaction(producer, records));
         case 2, 3 -> both(topic -> topic.endTransaction(producer, commits));
+        case 4 -> both(topic -> topic.writeIdempotently(records));
         default -> both(topic -> topic.write(compression, records));
       }
     }

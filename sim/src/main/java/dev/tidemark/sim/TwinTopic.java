@@ -62,12 +62,15 @@ final class TwinTopic {
   private static final int MAX_ATTEMPTS = 600;
   private static final int BACKOFF_MS = 100;
   private static final int TRANSACTION_TIMEOUT_MS = 900_000;
+  private static final long IDEMPOTENT_ID = 1L << 40;
 
   final String name;
   final List<RecordBatch> batches = new ArrayList<>();
   private final SimulatedCluster cluster;
   private final Map<Integer, TransactionRequests> producers = new TreeMap<>();
   private final Set<Integer> open = new TreeSet<>();
+  private TransactionRequests.@Nullable Call lastIdempotent;
+  private int nextSequence;
 
   TwinTopic(SimulatedCluster cluster, String name) {
     this.cluster = cluster;
@@ -142,6 +145,26 @@ final class TwinTopic {
     var request = Requests.produce(name, 0, -1, MemoryRecords.withRecords(compression, records));
     ApiMessage unused = call(this::leader, new TransactionRequests.Call(9, request));
     readNewBatches();
+  }
+
+  void writeIdempotently(SimpleRecord[] records) {
+    var batch =
+        MemoryRecords.withIdempotentRecords(
+            Compression.NONE, IDEMPOTENT_ID, (short) 0, nextSequence, records);
+    nextSequence += records.length;
+    lastIdempotent = new TransactionRequests.Call(9, Requests.produce(name, 0, -1, batch));
+    ApiMessage unused = call(this::leader, lastIdempotent);
+    readNewBatches();
+  }
+
+  /** As a producer does whose acknowledgement was lost. */
+  void retryIdempotentWrite() {
+    if (lastIdempotent != null) {
+      long endOffset = endOffset();
+      ApiMessage unused = call(this::leader, lastIdempotent);
+      readNewBatches();
+      StoryChecks.requireEqual("the end of " + name + " after a retry", endOffset(), endOffset);
+    }
   }
 
   void writeInTransaction(int producer, SimpleRecord[] records) {

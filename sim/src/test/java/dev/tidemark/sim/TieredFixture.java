@@ -39,8 +39,6 @@ abstract class TieredFixture {
           "200",
           "tidemark.remote.object.bytes",
           "2048",
-          "tidemark.remote.min.local.ms",
-          "0",
           "tidemark.remote.delete.delay.ms",
           "1000");
 

@@ -1,5 +1,6 @@
 package dev.tidemark.sim;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -34,6 +35,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The configs of tiered topics, and their readers beyond plain consumers. */
@@ -45,7 +47,7 @@ class TieredTopicsTest extends TieredFixture {
 
   @Test
   void tieringNeedsABucketThatTheClusterMayNameAtRuntime() throws IOException {
-    cluster = new ClusterDriver(1, 3, Map.of("tidemark.remote.min.local.ms", "0"));
+    cluster = new ClusterDriver(1, 3, Map.of());
     cluster.create(T, ALL, tiered("remote.storage.enable", "false"));
     write(cluster, 0, 60);
     assertThat(configure("remote.storage.enable", "true")).isEqualTo(Errors.INVALID_CONFIG);
@@ -237,13 +239,13 @@ class TieredTopicsTest extends TieredFixture {
   }
 
   @Test
-  void recordsStayLocalForTheMinimumButAFutureTimestampKeepsNothing() throws IOException {
+  void aFutureTimestampKeepsNothingOnTheDisks() throws IOException {
     start(
-        Map.of("tidemark.remote.min.local.ms", "20000"),
+        Map.of(),
         "local.retention.bytes",
         "-2",
         "local.retention.ms",
-        "1000",
+        "20000",
         "message.timestamp.after.max.ms",
         "" + Long.MAX_VALUE,
         "segment.ms",
@@ -254,9 +256,36 @@ class TieredTopicsTest extends TieredFixture {
     }
 
     cluster.runForMs(15_000);
-    assertThat(localStart(cluster)).isZero();
+    assertThat(localStart(cluster)).isEqualTo(1);
     cluster.runForMs(10_000);
     assertThat(localStart(cluster)).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, false", "0, true", "3, false", "3, true"})
+  void aNewReplicaRecognizesTheRetryOfABatchThatIsOnlyInTheBucket(
+      int localRecords, boolean losesPower) throws IOException {
+    cluster = new ClusterDriver(1, 3, BUCKET);
+    cluster.create(
+        T, List.of(1), tiered("local.retention.bytes", "-2", "local.retention.ms", "1000"));
+    var record = new SimpleRecord(wallMs(), "once".getBytes(UTF_8));
+    var batch = MemoryRecords.withIdempotentRecords(Compression.NONE, 7, (short) 0, 0, record);
+    cluster.produceAll(1, T, batch);
+    cluster.await(() -> localStart(cluster) == 1);
+    assertThat(configure("local.retention.ms", "600000")).isEqualTo(Errors.NONE);
+    writeNow(0, localRecords);
+
+    cluster.reassign(T, List.of(2));
+    cluster.await(() -> cluster.leads(2, T));
+    if (losesPower) {
+      cluster.broker(2).powerLoss();
+      cluster.broker(2).start();
+      cluster.await(() -> cluster.broker(2).insight() != null && cluster.leads(2, T));
+    }
+    cluster.runForMs(1_000);
+    cluster.produceAll(2, T, batch);
+
+    assertThat(readFrom(cluster, 0)).containsOnlyOnce("once");
   }
 
   @Test

@@ -48,7 +48,6 @@ final class TieredCluster implements AutoCloseable {
         tidemark.remote.endpoint=%s
         tidemark.remote.key.file=%s
         tidemark.remote.object.bytes=524288
-        tidemark.remote.min.local.ms=0
         tidemark.remote.delete.delay.ms=0
         remote.log.manager.task.interval.ms=%d
         log.retention.check.interval.ms=300

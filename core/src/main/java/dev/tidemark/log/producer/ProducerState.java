@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import org.apache.kafka.common.protocol.Errors;
@@ -92,6 +93,24 @@ public final class ProducerState {
     return windows;
   }
 
+  /**
+   * The sequences of the batches below {@code offset}, for at most {@code max} producers that wrote
+   * last. Applying the later batches to the result gives this state's sequences.
+   */
+  public ProducerState below(long offset, int max) {
+    ProducerState earlier = new ProducerState(log);
+    producers.values().stream()
+        .map(window -> window.below(offset))
+        .filter(Objects::nonNull)
+        .sorted(
+            Comparator.comparingLong(ProducerWindow::lastTimestampMs)
+                .reversed()
+                .thenComparing(BY_ID))
+        .limit(max)
+        .forEach(earlier::restore);
+    return earlier;
+  }
+
   /** The cached batch that this one duplicates, or null. */
   public ProducerWindow.@Nullable Batch duplicateOf(BatchHeader batch) {
     ProducerWindow window = producers.get(batch.producerId());
@@ -101,12 +120,8 @@ public final class ProducerState {
   /**
    * Rejects a client's batch with a stale epoch, an unexpected sequence or the wrong transaction
    * state.
-   *
-   * @param mayLackBatches whether this replica may have started its copy between a producer's last
-   *     batch and its marker, although clients can still read that batch
    */
-  public void checkClientBatch(BatchHeader batch, boolean mayLackBatches)
-      throws AppendRejectedException {
+  public void checkClientBatch(BatchHeader batch) throws AppendRejectedException {
     ProducerWindow window = producers.get(batch.producerId());
     if (window == null) {
       return;
@@ -118,7 +133,7 @@ public final class ProducerState {
       }
     } else if (window.lastSequence() != ProducerWindow.NO_SEQUENCE
         ? !window.follows(batch.baseSequence())
-        : batch.baseSequence() != 0 && !mayLackBatches) {
+        : batch.baseSequence() != 0) {
       if (window.isOlderThanCached(batch)) {
         throw new AppendRejectedException(
             Errors.DUPLICATE_SEQUENCE_NUMBER,

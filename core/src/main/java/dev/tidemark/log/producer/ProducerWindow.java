@@ -210,6 +210,19 @@ public final class ProducerWindow {
     txnFirstOffset = txn;
   }
 
+  /**
+   * A copy without the batches from {@code offset} on, and without an open transaction. Null if it
+   * has batches, but none below that offset.
+   */
+  @Nullable ProducerWindow below(long offset) {
+    ProducerWindow copy = new ProducerWindow(producerId);
+    copy.restore(epoch, null, lastTimestampMs, coordinatorEpoch, -1);
+    for (int i = 0; i < batchCount && batches[i].lastOffset() < offset; i++) {
+      copy.restore(epoch, batches[i], lastTimestampMs, coordinatorEpoch, -1);
+    }
+    return batchCount > 0 && copy.batchCount == 0 ? null : copy;
+  }
+
   ProducerEntry entry() {
     return new ProducerEntry(
         producerId, epoch, lastSequence(), lastTimestampMs, coordinatorEpoch, txnFirstOffset);

@@ -100,6 +100,12 @@ public enum PrivateField {
       "FetchResponse.responses.partitions",
       "int64 offset, int32 epoch",
       "The fetch offset and last fetched epoch that the leader used, if records in flight have outdated the requested ones."),
+  EARLIER_PRODUCERS(
+      10_170,
+      Release.FIFTH,
+      "FetchResponse.responses.partitions",
+      "a producer snapshot",
+      "To a follower whose tiered log is empty: the sequences of the batches below its fetch offset."),
   READ_POINT(
       10_061,
       Release.SECOND,

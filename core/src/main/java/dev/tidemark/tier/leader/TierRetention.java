@@ -1,6 +1,5 @@
 package dev.tidemark.tier.leader;
 
-import dev.tidemark.config.RemoteConfigs;
 import dev.tidemark.env.Probe;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.SegmentAges;
@@ -65,7 +64,7 @@ final class TierRetention {
         || (lagBytes >= context.objectBytes()
             && (tier.lagMs() == 0
                 || tier.lagBytes() == 0
-                || new SegmentAges(log).agedBelow(tier.lagMs(), tier.lagBytes(), 0, Long.MAX_VALUE)
+                || new SegmentAges(log).agedBelow(tier.lagMs(), tier.lagBytes(), Long.MAX_VALUE)
                     > mark.endOffset()));
   }
 
@@ -97,13 +96,10 @@ final class TierRetention {
 
   private long agedBelow(long maxOffset) throws IOException {
     LogConfig config = log.config();
-    // A new replica knows only the producers in the records that it has copied.
-    long minMs = leader.mayAwaitDiskSpace() ? 0 : context.config().get(RemoteConfigs.MIN_LOCAL_MS);
     return new SegmentAges(log)
         .agedBelow(
             localLimit(config.tier().localMs(), config.retentionMs()),
             localLimit(config.tier().localBytes(), config.retentionBytes()),
-            minMs,
             maxOffset);
   }
 
@@ -199,16 +195,6 @@ final class TierRetention {
   }
 
   private void change(MarkUpdates.Change change) {
-    context
-        .tiers()
-        .updates()
-        .change(
-            leader,
-            change,
-            isSettled -> {
-              if (isSettled) {
-                onProgress.run();
-              }
-            });
+    context.tiers().updates().changeThen(leader, change, onProgress);
   }
 }

@@ -70,17 +70,7 @@ final class TieredLeader {
   }
 
   private void change(MarkUpdates.Change change) {
-    context
-        .tiers()
-        .updates()
-        .change(
-            leader,
-            change,
-            isSettled -> {
-              if (isSettled) {
-                step();
-              }
-            });
+    context.tiers().updates().changeThen(leader, change, this::step);
   }
 
   /** Returns false if the mark is known to fit the bucket and the log. */
