@@ -207,6 +207,19 @@ class BrokerFencingTest {
   }
 
   @Test
+  void a_broker_is_fenced_although_its_listener_closed_after_its_connections() {
+    cluster.controller.onConnectionLost(1, cluster.epochs.get(1));
+    completeProbes(BrokerProbe.Outcome.UNCLEAR);
+    for (int i = 0; i < 2; i++) {
+      assertThat(cluster.broker(1).fenced()).isFalse();
+      cluster.control.advance(FencingProbes.BACKOFF_MS);
+      completeProbes(BrokerProbe.Outcome.REFUSED);
+    }
+
+    assertThat(cluster.broker(1).fenced()).isTrue();
+  }
+
+  @Test
   void a_single_refused_connection_does_not_fence_a_broker() {
     cluster.controller.onConnectionLost(1, cluster.epochs.get(1));
     completeProbes(BrokerProbe.Outcome.REFUSED);

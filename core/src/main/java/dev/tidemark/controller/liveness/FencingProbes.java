@@ -21,6 +21,9 @@ public final class FencingProbes {
    */
   public static final long BACKOFF_MS = 100;
 
+  /** A dying process may close its listener after its connections and thousands of files. */
+  private static final int FIRST_ATTEMPTS = 4;
+
   private static final Logger LOG =
       LoggerFactory.getLogger("dev.tidemark.controller.FencingProbes");
 
@@ -30,10 +33,7 @@ public final class FencingProbes {
   private final Map<Integer, Run> running = new HashMap<>();
   private long runs;
 
-  /**
-   * A probe of one incarnation, which makes up to two attempts. {@code number} distinguishes it
-   * from canceled probes.
-   */
+  /** A probe of one incarnation. {@code number} distinguishes it from canceled probes. */
   private record Run(BrokerRegistration broker, long number) {}
 
   /** Notified of brokers that are proven dead. */
@@ -54,7 +54,13 @@ public final class FencingProbes {
     if (before == null || before.broker().epoch() != broker.epoch()) {
       Run run = new Run(broker, runs++);
       running.put(broker.id(), run);
-      probe.probe(broker, outcome -> onFirst(run, outcome));
+      attemptFirst(run, FIRST_ATTEMPTS);
+    }
+  }
+
+  private void attemptFirst(Run run, int attempts) {
+    if (isRunning(run)) {
+      probe.probe(run.broker(), outcome -> onFirst(run, outcome, attempts - 1));
     }
   }
 
@@ -66,9 +72,11 @@ public final class FencingProbes {
     running.remove(brokerId);
   }
 
-  private void onFirst(Run run, BrokerProbe.Outcome outcome) {
+  private void onFirst(Run run, BrokerProbe.Outcome outcome, int attemptsLeft) {
     BrokerRegistration broker = run.broker();
-    if (isRefused(run, outcome)) {
+    if (outcome != BrokerProbe.Outcome.REFUSED && attemptsLeft > 0) {
+      timers.schedule(BACKOFF_MS, () -> attemptFirst(run, attemptsLeft));
+    } else if (isRefused(run, outcome)) {
       timers.schedule(BACKOFF_MS, () -> probe.probe(broker, again -> onSecond(run, again)));
     }
   }
@@ -94,15 +102,18 @@ public final class FencingProbes {
    * ends the probe.
    */
   private boolean isRefused(Run run, BrokerProbe.Outcome outcome) {
-    BrokerRegistration broker = run.broker();
-    if (!run.equals(running.get(broker.id()))) {
+    if (!isRunning(run)) {
       return false;
     }
     if (outcome != BrokerProbe.Outcome.REFUSED) {
-      running.remove(broker.id());
+      running.remove(run.broker().id());
       return false;
     }
     return true;
+  }
+
+  private boolean isRunning(Run run) {
+    return run.equals(running.get(run.broker().id()));
   }
 
   /** Cancels all probes, when this node becomes active or resigns. */
