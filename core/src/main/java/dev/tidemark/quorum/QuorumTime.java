@@ -1,6 +1,7 @@
 package dev.tidemark.quorum;
 
 import dev.tidemark.env.Clock;
+import java.util.function.LongSupplier;
 import org.apache.kafka.common.utils.StretchedTimer;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Timer;
@@ -10,16 +11,18 @@ import org.apache.kafka.common.utils.Timer;
  * the wall clock time and then advances with the monotonic clock. A jump of the wall clock
  * therefore triggers no election, but record timestamps are off by that jump until a restart.
  *
- * <p>Raft reads its timeouts only once, so this class applies the {@link TimeoutFloor} to its
- * timers.
+ * <p>Raft reads its timeouts only once, so this class applies the {@link TimeoutFloor} and the
+ * {@link Stalls} to its timers.
  */
 final class QuorumTime implements Time {
   private final Clock clock;
   private final long wallAheadMs;
   private final QuorumTimeouts timeouts;
   private final TimeoutFloor floor;
+  private final Stalls stalls;
 
-  QuorumTime(Clock clock, QuorumTimeouts timeouts, TimeoutFloor floor) {
+  QuorumTime(Clock clock, QuorumTimeouts timeouts, TimeoutFloor floor, Stalls stalls) {
+    this.stalls = stalls;
     this.timeouts = timeouts;
     this.floor = floor;
     this.clock = clock;
@@ -44,20 +47,21 @@ final class QuorumTime implements Time {
   @Override
   public Timer timer(long timeoutMs) {
     if (timeoutMs == RaftClientConfigs.NO_REQUEST_TIMEOUT_MS) { // the timer of RemoveRaftVoter
-      return scaled(timeouts.requestTimeoutMs(), timeouts.requestTimeoutMs());
+      return scaled(timeouts.requestTimeoutMs(), timeouts.requestTimeoutMs(), floor::ms);
     }
     long electionMs = timeouts.electionTimeoutMs();
     if (timeoutMs >= electionMs && timeoutMs < 2 * electionMs) {
-      return scaled(timeoutMs, electionMs);
+      return scaled(timeoutMs, electionMs, floor::ms);
     }
     return timeoutMs <= 3L * timeouts.fetchTimeoutMs() / 2
-        ? scaled(timeoutMs, timeouts.fetchTimeoutMs())
+        ? scaled(
+            timeoutMs, timeouts.fetchTimeoutMs(), () -> Math.max(floor.ms(), stalls.timeoutMs()))
         : Time.super.timer(timeoutMs);
   }
 
-  private Timer scaled(long timeoutMs, long configuredMs) {
+  private Timer scaled(long timeoutMs, long configuredMs, LongSupplier leastMs) {
     return new StretchedTimer(
-        this, timeoutMs, ms -> Math.max(ms, ms * floor.ms() / Math.max(1, configuredMs)));
+        this, timeoutMs, ms -> Math.max(ms, ms * leastMs.getAsLong() / Math.max(1, configuredMs)));
   }
 
   @Override

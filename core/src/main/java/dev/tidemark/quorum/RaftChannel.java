@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -76,6 +77,7 @@ final class RaftChannel implements NetworkChannel {
   private @Nullable LeaderSearch search;
   private @Nullable LeaderSearch bootstrapPoll;
   private Runnable onLeaderRefused = () -> {};
+  private BiConsumer<Integer, ApiMessage> onFetched = (leaderId, response) -> {};
   private BooleanSupplier withholdsPreVotes = () -> false;
   private int refusedEpoch = -1;
   private int correlationId;
@@ -120,6 +122,11 @@ final class RaftChannel implements NetworkChannel {
   /** Sets the action for when the leader's port starts to refuse connections. */
   void whenLeaderRefuses(Runnable action) {
     onLeaderRefused = action;
+  }
+
+  /** Sets the action for a timely Fetch response from the leader. */
+  void whenLeaderResponds(BiConsumer<Integer, ApiMessage> action) {
+    onFetched = action;
   }
 
   /** Reports pre-vote requests to Raft as failed while the condition holds. Raft retries them. */
@@ -279,7 +286,7 @@ final class RaftChannel implements NetworkChannel {
       return api == ApiKeys.FETCH && knownLeader.get().isLeader(request.destination().id());
     }
 
-    private void recordDelay() {
+    private void recordDelay(ApiMessage response) {
       long heldMs = request.data() instanceof FetchRequestData fetch ? fetch.maxWaitMs() : 0;
       long delayMs = clock.monotonicMs() - sentMs - heldMs;
       if (isAbandoned() || api == ApiKeys.VOTE) {
@@ -287,12 +294,13 @@ final class RaftChannel implements NetworkChannel {
       } else if (isFetchFromLeader()) {
         floor.lowerFor(delayMs);
         refusedEpoch = -1;
+        onFetched.accept(request.destination().id(), response);
       }
     }
 
     @Override
     public void onResponse(ApiMessage response) {
-      recordDelay();
+      recordDelay(response);
       if (isAbandoned()) {
         peer.close();
         return;

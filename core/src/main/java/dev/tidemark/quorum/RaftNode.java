@@ -18,6 +18,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.apache.kafka.common.errors.InvalidUpdateVersionException;
 import org.apache.kafka.common.feature.SupportedVersionRange;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.metrics.MetricConfig;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ListenerName;
@@ -63,6 +64,7 @@ final class RaftNode {
   private static final int MAX_IDLE_POLLS = 8;
 
   private static final long IDLE_BACKOFF_MS = 10;
+  private static final long ROUND_TRIP_MS = 20;
 
   private final Shard shard;
   private final Listener eventListener;
@@ -76,6 +78,7 @@ final class RaftNode {
   private final QuorumTime time;
   private final ElectionPause pause;
   private final TimeoutFloor floor;
+  private final Stalls stalls;
   private final CommittedVoters voters;
   private final QuorumNodeConfig config;
   private final StandaloneVoterGuard standalone;
@@ -129,7 +132,8 @@ final class RaftNode {
     log.syncTimer.reportTo(floor::onSync);
     this.channel = new RaftChannel(dialer, shard, floor, outbox, this::leaderAndEpoch, config);
     this.pause = new ElectionPause(floor, shard.clock(), shard.randomness().fork("election-pause"));
-    this.time = new QuorumTime(shard.clock(), config.timeouts(), floor);
+    this.stalls = new Stalls(shard.clock(), config.timeouts());
+    this.time = new QuorumTime(shard.clock(), config.timeouts(), floor, stalls);
     this.metrics = new Metrics(new MetricConfig(), new ArrayList<>(), time);
     this.client =
         SeededRaftClient.create(
@@ -155,7 +159,14 @@ final class RaftNode {
             RaftClientConfigs.config(config.timeouts()));
     this.standalone = new StandaloneVoterGuard(client, config);
     this.shortened = new ShortenedLogGuard(log);
-    channel.signRequestsWith(lineage::signRequest);
+    channel.signRequestsWith(
+        request -> {
+          lineage.signRequest(request);
+          if (request instanceof FetchRequestData) {
+            stalls.announceIn(request);
+          }
+        });
+    channel.whenLeaderResponds(stalls::onReceived);
     channel.dropResponsesIf(
         one ->
             lineage.drops(one, this::fail) || standalone.isForeign(one) || shortened.blocks(one));
@@ -263,7 +274,11 @@ final class RaftNode {
       inTurn = false;
     }
     if (!isClosed) {
-      timer = shard.timers().schedule(untilNextTurnMs(), this::turn);
+      // Fetches come more often, so this limit costs no turn. It shows how long a stall was.
+      long delayMs =
+          Math.min(untilNextTurnMs(), config.timeouts().fetchMaxWaitMs() + ROUND_TRIP_MS);
+      stalls.onRunning(delayMs);
+      timer = shard.timers().schedule(delayMs, this::turn);
     }
   }
 
@@ -283,12 +298,13 @@ final class RaftNode {
     if (inbox.hasWork()) {
       return 0;
     }
-    return inbox.waitMs() > 0 ? Math.min(inbox.waitMs(), Integer.MAX_VALUE) : IDLE_BACKOFF_MS;
+    return inbox.waitMs() > 0 ? inbox.waitMs() : IDLE_BACKOFF_MS;
   }
 
   private boolean poll() {
     return Failures.tryGet(
         () -> {
+          stalls.onRunning(0);
           inbox.onPoll();
           client.poll();
           RuntimeException swallowed =
@@ -298,6 +314,9 @@ final class RaftNode {
           }
           LeaderAndEpoch current = client.leaderAndEpoch();
           pause.update(current.epoch(), current.leaderId().isPresent());
+          if (current.leaderId().isPresent()) {
+            stalls.onLeaderKnown(current.epoch());
+          }
           if (syncProbe != null) {
             syncProbe.update(current.leaderId().isPresent());
           }
@@ -441,6 +460,12 @@ final class RaftNode {
       short version,
       ApiMessage request,
       Consumer<ApiMessage> onResponse) {
+    if (request instanceof FetchRequestData fetch && leaderAndEpoch().isLeader(config.nodeId())) {
+      int sender = fetch.replicaState().replicaId();
+      if (client.voterNode(sender, listenerName).isPresent()) {
+        stalls.onReceived(sender, fetch);
+      }
+    }
     var unused =
         client
             .handle(new RaftRequest.Inbound(listener, 0, version, request, time.milliseconds()))
@@ -448,6 +473,10 @@ final class RaftNode {
                 (response, failure) -> {
                   if (response != null) {
                     standalone.sign(response.data(), version);
+                    if (request instanceof FetchRequestData
+                        && RaftApis.isSent(ApiKeys.FETCH, version)) {
+                      stalls.announceIn(response.data());
+                    }
                     RaftApis.stabilizeErrorMessage(request, response.data());
                     outbox.response(number, () -> onResponse.accept(response.data()));
                     if (RaftApis.acceptsResignation(response.data())) {

@@ -140,6 +140,8 @@ public enum Probe {
 
   /** A node's metadata log is truncated. */
   QUORUM_TRUNCATES,
+  /** A stall of a node raises the quorum's fetch timeout. */
+  QUORUM_NODE_STALLS,
   /** A coordinator has appended a new epoch for a transactional id. */
   TXN_INIT_APPENDED,
   /** A share partition repeats a call to its share coordinator. */

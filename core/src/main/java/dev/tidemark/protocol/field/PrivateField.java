@@ -253,6 +253,12 @@ public enum PrivateField {
       "FetchRequest FetchResponse",
       "UTF-8 lines of HOST:PORT",
       "With `CONTROLLER_STATUS`: the new address of a sender that is not at its stored one. The response has those that the controller has recently received."),
+  STALL_TIMEOUT(
+      10_162,
+      Release.FIFTH,
+      "FetchRequest FetchResponse",
+      "int64 milliseconds",
+      "On the controller listener: the fetch timeout that the sender's stalls need. Absent if it has had none."),
 
   // --- transactions ---
   MARKER_BROKER_ID(
