@@ -217,10 +217,14 @@ public final class ClientLog {
     if (localStart <= mark.endOffset() && !search.mayFindBelow(mark.newestMsBelow(localStart))) {
       return Optional.ofNullable(local);
     }
-    List<Catalog.Span> unusedLast = spansFrom(localStart - 1); // loads them up to there
+    return downloads().search(query, () -> spansFor(search));
+  }
+
+  private List<Catalog.Span> spansFor(HistorySearch search) throws HistoryException {
+    List<Catalog.Span> unusedLast = spansFrom(log.logStartOffset() - 1); // loads them up to there
     List<Catalog.Span> spans = spansFrom(startOffset());
     requirePresent(search.holeIn(spans));
-    return downloads().search(query, spans);
+    return spans;
   }
 
   private void requirePresent(Catalog.@Nullable Span span) throws HistoryException {

@@ -59,9 +59,22 @@ public final class Downloads {
         : catalog(log, mark, entry -> entry.ageMs() >= RELIST_MS);
   }
 
-  /** A search outlives its request, so a client that retries finds the result. */
-  Optional<TimestampedOffset> search(HistorySearch.Query query, List<Catalog.Span> spans)
+  /** Finds the objects to search. */
+  interface Spans {
+    List<Catalog.Span> get() throws HistoryException;
+  }
+
+  /**
+   * A search outlives its request, so a client that retries finds the result. That needs no
+   * catalog, of which the cache may hold only some at a time.
+   */
+  Optional<TimestampedOffset> search(HistorySearch.Query query, Spans listed)
       throws HistoryException {
+    Download<Optional<TimestampedOffset>> done = searches.find(query, RESULT_MS);
+    if (done != null) {
+      return done.get();
+    }
+    List<Catalog.Span> spans = listed.get();
     return searches
         .entry(
             query,

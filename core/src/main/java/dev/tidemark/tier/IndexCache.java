@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps catalogs, footers or search results while they are used, within a budget. Owned by the data
@@ -56,6 +57,12 @@ final class IndexCache<K, V> {
       trimLater();
     }
     return entry;
+  }
+
+  /** The entry, if it has a value that is younger than {@code maxAgeMs}. */
+  @Nullable Download<V> find(K key, long maxAgeMs) {
+    Download<V> entry = entries.get(key);
+    return entry == null || entry.peek() == null || entry.ageMs() >= maxAgeMs ? null : entry;
   }
 
   private void admit(Download<V> entry, boolean hasWaited, Consumer<Reply<V>> start) {

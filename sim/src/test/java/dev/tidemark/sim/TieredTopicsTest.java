@@ -159,30 +159,48 @@ class TieredTopicsTest extends TieredFixture {
 
   @Test
   void aSearchOfManyPartitionsMayTakeLongWhileTheStoreResponds() throws IOException {
-    int partitions = 100;
     cluster = new ClusterDriver(1, 1, BUCKET);
-    cluster.create(T, partitions, List.of(1), tiered());
-    var search = new ListOffsetsRequestData.ListOffsetsTopic().setName(T);
-    for (int i = 0; i < 2 * partitions; i++) {
-      var batch = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(5, new byte[800]));
+    fillPartitions(100, 2, 800);
+    cluster.broker(1).machine().delayRemoteTasks(() -> 300);
+
+    assertThat(searchAll(100)).hasSize(100).allMatch(one -> one.offset() == 0);
+  }
+
+  @Test
+  void aSearchOfMoreListingsThanTheCacheHoldsSucceedsOnARetry() throws IOException {
+    cluster = new ClusterDriver(1, 1, bucketWith(Map.of("tidemark.remote.cache.bytes", "1400000")));
+    fillPartitions(200, 60, 1_100);
+    cluster.runForMs(60_000);
+
+    cluster.await(() -> objectKeys().size() > 11_000);
+    long startMs = cluster.nowMs();
+    while (!searchAll(200).stream().allMatch(one -> one.offset() == 0)) {
+      assertThat(cluster.nowMs() - startMs).isLessThan(8_000);
+      cluster.runForMs(100);
+    }
+  }
+
+  private void fillPartitions(int partitions, int batches, int bytes) {
+    cluster.create(T, partitions, List.of(1), tiered("internal.segment.bytes", "" + (bytes + 200)));
+    for (int i = 0; i < batches * partitions; i++) {
+      var batch = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(5, new byte[bytes]));
       cluster.awaitResult(cluster.produce(1, Requests.produce(T, i % partitions, -1, batch)));
     }
+    cluster.runForMs(SETTLE_MS);
+  }
+
+  private List<ListOffsetsResponseData.ListOffsetsPartitionResponse> searchAll(int partitions) {
+    var search = new ListOffsetsRequestData.ListOffsetsTopic().setName(T);
     IntStream.range(0, partitions)
         .forEach(
             i ->
                 search
                     .partitions()
                     .add(new ListOffsetsRequestData.ListOffsetsPartition().setPartitionIndex(i)));
-    cluster.runForMs(SETTLE_MS);
-    cluster.broker(1).machine().delayRemoteTasks(() -> 300);
-
     var request = new ListOffsetsRequestData().setReplicaId(-1).setTopics(List.of(search));
     var response =
         cluster.cluster().call(1, ApiKeys.LIST_OFFSETS, 7, request, ListOffsetsResponseData.class);
-
-    assertThat(response.topics().get(0).partitions())
-        .hasSize(partitions)
-        .allMatch(one -> one.offset() == 0);
+    return response.topics().get(0).partitions();
   }
 
   @Test
