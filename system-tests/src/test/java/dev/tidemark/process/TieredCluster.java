@@ -35,8 +35,12 @@ final class TieredCluster implements AutoCloseable {
   final ObjectStore objects;
 
   TieredCluster(SeaweedFs store, String prefix, int count) throws Exception {
-    objects = store.open(prefix);
-    nodes = NodeCluster.start(count, configs(store, prefix));
+    this(store.open(prefix), NodeCluster.start(count, configs(store, prefix)));
+  }
+
+  TieredCluster(ObjectStore objects, NodeCluster nodes) {
+    this.objects = objects;
+    this.nodes = nodes;
   }
 
   static String configs(SeaweedFs store, String prefix) throws IOException {
@@ -79,7 +83,7 @@ final class TieredCluster implements AutoCloseable {
   void produce(String topic, int from, int to) throws Exception {
     try (var producer =
         new KafkaProducer<>(
-            Map.<String, Object>of("bootstrap.servers", nodes.bootstrap()),
+            Map.<String, Object>copyOf(nodes.connection(TestSecurity.ADMIN)),
             new StringSerializer(),
             new StringSerializer())) {
       List<Future<?>> sent = new ArrayList<>();

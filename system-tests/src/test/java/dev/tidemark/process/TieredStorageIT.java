@@ -76,8 +76,30 @@ class TieredStorageIT {
 
     assertThat(tiered.offset("orders", OffsetSpec.earliestLocal()))
         .isGreaterThanOrEqualTo(RECORDS / 2);
-    try (Kcat kcat =
-        new Kcat(cluster.connection(""), List.of("-C", "-t", "orders", "-o", "beginning", "-e"))) {
+    requireKcatReadsAll(cluster.connection(""));
+  }
+
+  @Test
+  void historyIsReadOverTlsFromSeveralShards() throws Exception {
+    Needed.of(Kcat.isInstalled(), "kcat");
+    String configs = TieredCluster.configs(store, "secured") + "tidemark.data.shards=4\n";
+    try (TieredCluster secured =
+        new TieredCluster(
+            store.open("secured"), NodeCluster.startSecured(3, TestSecurity.create(), configs))) {
+      secured.fill("orders");
+      secured
+          .nodes
+          .command("acl add --principal User:app --consumer --topic orders --group g")
+          .requireSuccess();
+      secured.nodes.node(1).kill();
+      secured.nodes.awaitLeader("orders", 2);
+
+      requireKcatReadsAll(secured.nodes.connection(TestSecurity.USER));
+    }
+  }
+
+  private static void requireKcatReadsAll(Map<String, String> connection) throws Exception {
+    try (Kcat kcat = new Kcat(connection, List.of("-C", "-t", "orders", "-o", "beginning", "-e"))) {
       Await.until("the end of kcat", () -> !kcat.isRunning());
       TieredCluster.requireValues(kcat.lines(), 0, RECORDS);
     }
