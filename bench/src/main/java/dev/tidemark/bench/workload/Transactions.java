@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntToDoubleFunction;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
@@ -20,6 +21,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 final class Transactions extends Workload {
   private static final int PARTITIONS = 6;
   private static final int PRODUCERS = 8;
+  private static final int PACED_PER_SECOND = 80;
 
   Transactions() {
     super(
@@ -29,7 +31,7 @@ final class Transactions extends Workload {
         """
         Three nodes. Java producers write records of 100 B to 6 partitions, for 10 s per shape
         (producers × records per transaction). A commit includes the flush. The committed records
-        are counted with `read_committed`.
+        are counted with `read_committed`. The paced rounds of 20 s start 80 transactions a second.
         """);
   }
 
@@ -48,6 +50,9 @@ final class Transactions extends Workload {
       for (int records : List.of(1, 1_000)) {
         measure(trial, producers, PRODUCERS, records);
         measure(trial, producers, 1, records);
+      }
+      for (int i = 0; i < trial.sizing.rounds(3); i++) {
+        measurePaced(trial, producers);
       }
     } finally {
       producers.all.forEach(producer -> producer.close(Duration.ZERO));
@@ -70,19 +75,48 @@ final class Transactions extends Workload {
     trial.record(shape + "CPU ms/transaction", used.cpuSeconds() * 1000 / commitsMs.size());
   }
 
+  /** At full speed the faster side does more work on the same cores, which lengthens its tail. */
+  private static void measurePaced(Trial trial, Producers producers) throws Exception {
+    double seconds = trial.sizing.seconds(20);
+    List<Double> commitsMs = producers.commit(PRODUCERS, 1_000, seconds, 1.0 / PACED_PER_SECOND);
+    trial.record("8 × 1,000 paced, transactions/s", commitsMs.size() / seconds);
+    trial.record("8 × 1,000 paced, commit p99, ms", Samples.of(commitsMs).percentile(99));
+  }
+
   private record Producers(
       String topic, List<KafkaProducer<byte[], byte[]>> all, AtomicLong committed) {
     /** Runs the first {@code count} producers, and returns the milliseconds of each commit. */
     List<Double> commit(int count, int records, double seconds) throws Exception {
+      return commit(count, records, seconds, 0);
+    }
+
+    /** The producers take turns to start a transaction, {@code gapSeconds} apart or later. */
+    List<Double> commit(int count, int records, double seconds, double gapSeconds)
+        throws Exception {
       List<Callable<List<Double>>> loops = new ArrayList<>();
-      all.subList(0, count).forEach(one -> loops.add(() -> loop(one, records, seconds)));
+      for (int i = 0; i < count; i++) {
+        int turn = i;
+        loops.add(
+            () ->
+                loop(all.get(turn), records, seconds, done -> (turn + done * count) * gapSeconds));
+      }
       return Tasks.all(seconds, loops).stream().flatMap(List::stream).toList();
     }
 
-    private List<Double> loop(KafkaProducer<byte[], byte[]> producer, int records, double seconds) {
+    private List<Double> loop(
+        KafkaProducer<byte[], byte[]> producer,
+        int records,
+        double seconds,
+        IntToDoubleFunction dueSeconds)
+        throws InterruptedException {
       byte[] value = new byte[100];
       List<Double> commitsMs = new ArrayList<>();
       for (long startNs = System.nanoTime(); Trial.secondsSince(startNs) < seconds; ) {
+        double earlySeconds =
+            dueSeconds.applyAsDouble(commitsMs.size()) - Trial.secondsSince(startNs);
+        if (earlySeconds > 0) {
+          Trial.sleep(earlySeconds);
+        }
         producer.beginTransaction();
         for (int i = 0; i < records; i++) {
           int partition = (commitsMs.size() + i) % PARTITIONS;
@@ -90,8 +124,8 @@ final class Transactions extends Workload {
           var unused = producer.send(new ProducerRecord<>(topic, partition, null, value));
         }
         long commitNs = System.nanoTime();
-        producer.flush(); // otherwise the client can send EndTxn first; see
-        // docs/develop/transactions.md
+        // Otherwise the client can send EndTxn first; see docs/develop/transactions.md.
+        producer.flush();
         producer.commitTransaction();
         commitsMs.add(Trial.secondsSince(commitNs) * 1000);
         committed.addAndGet(records);
