@@ -104,7 +104,9 @@ public final class SnapshotField {
   public static @Nullable ReplicationSnapshot snapshotIn(ApiMessage response) throws IOException {
     if (((DescribeLogDirsResponseData) response).errorCode()
         == Errors.CLUSTER_AUTHORIZATION_FAILED.code()) {
-      throw new IOException("not authorized: this needs DESCRIBE permission on the cluster");
+      throw new IOException(
+          "not authorized: this needs DESCRIBE permission on the cluster",
+          Errors.CLUSTER_AUTHORIZATION_FAILED.exception());
     }
     byte[] json = PrivateField.SNAPSHOT.bytesIn(response);
     return json == null ? null : Json.MAPPER.readValue(json, ReplicationSnapshot.class);

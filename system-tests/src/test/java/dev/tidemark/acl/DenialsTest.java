@@ -69,6 +69,7 @@ class DenialsTest {
         "failover --partition orders-0 --to 1 --dry-run",
         "lost-tail list",
         "log-dirs",
+        "healing",
         "quorum",
         "quota list",
         "user list",

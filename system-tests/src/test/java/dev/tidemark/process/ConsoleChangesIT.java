@@ -161,6 +161,8 @@ class ConsoleChangesIT {
                   .statusCode())
           .isEqualTo(403);
     }
+    assertThat(change("alice", "create-topic?topic=denied").body())
+        .contains("acl add --principal User:alice --operation create --topic=denied");
     assertThat(run("topic list")).doesNotContain("denied");
   }
 

@@ -11,6 +11,7 @@ import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,9 @@ final class TopicChanges {
             .setNumPartitions(in.parameters().number("partitions", 1, Integer.MAX_VALUE, -1))
             .setReplicationFactor(
                 (short) in.parameters().number("replicas", 1, Short.MAX_VALUE, -1));
+    if (!in.viewer().may(AclOperation.CREATE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)) {
+      in.viewer().require(AclOperation.CREATE, ResourceType.TOPIC, topic.name());
+    }
     CreatableTopicResult result = create(in.calls(), topic, true);
     // Without DescribeConfigs, the response does not reveal the defaults.
     int partitions = Math.max(result.numPartitions(), topic.numPartitions());
