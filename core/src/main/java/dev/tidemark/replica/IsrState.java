@@ -1,6 +1,7 @@
 package dev.tidemark.replica;
 
 import dev.tidemark.env.Probe;
+import dev.tidemark.env.Timers;
 import dev.tidemark.log.common.LogId;
 import dev.tidemark.replica.isr.CommittedIsr;
 import dev.tidemark.replica.isr.CommittedPartition;
@@ -90,7 +91,9 @@ final class IsrState {
    */
   private long proposalNumber;
 
-  private long backoffUntilMs = Long.MIN_VALUE;
+  /** Set while no follower is proposed, after a rejection. */
+  private Timers.@Nullable Timer backoff;
+
   private long requiredLogStart;
 
   IsrState(LogId id, ReplicaContext context, Owner owner) {
@@ -105,7 +108,6 @@ final class IsrState {
     leaderEpoch = state.leaderEpoch();
     quorum = state.quorum() == null ? null : new CommitQuorum(state.quorum(), context, owner);
     followers = NO_FOLLOWERS;
-    backoffUntilMs = Long.MIN_VALUE;
     transitionToCommitted(state, nowMs);
   }
 
@@ -124,7 +126,7 @@ final class IsrState {
     if (proposed != null && state.isr().equals(committed) && state.replicas().equals(replicas)) {
       // This is probably a rejection: the controller raises the partition epoch when it rejects a
       // proposal, and that metadata may arrive before the response.
-      backoffUntilMs = nowMs + REJECTED_BACKOFF_MS;
+      backOff();
     }
     markRemovedByController(state.isr(), nowMs);
     transitionToCommitted(state, nowMs);
@@ -171,8 +173,30 @@ final class IsrState {
     if (quorum != null) {
       quorum.stop();
     }
+    cancelBackoff();
     proposed = null;
     proposalNumber++;
+  }
+
+  /** Tries again by itself, since the follower of an idle partition repeats no request. */
+  private void backOff() {
+    cancelBackoff();
+    backoff =
+        context
+            .timers()
+            .schedule(
+                REJECTED_BACKOFF_MS,
+                () -> {
+                  backoff = null;
+                  owner.onIsrChanged();
+                });
+  }
+
+  private void cancelBackoff() {
+    if (backoff != null) {
+      backoff.cancel();
+      backoff = null;
+    }
   }
 
   private void transitionToCommitted(CommittedPartition state, long nowMs) {
@@ -449,7 +473,7 @@ final class IsrState {
       long nowMs) {
     if (proposed == null
         && !follower.isInMaximalIsr()
-        && nowMs >= backoffUntilMs
+        && backoff == null
         && follower.logStartOffset() >= requiredLogStart
         && follower.endOffset() >= epochStartOffset
         && leaderEndOffset - follower.endOffset() <= context.lag().offsetsMax()
@@ -582,7 +606,7 @@ final class IsrState {
       case ABANDON -> {
         Probe.ISR_REFUSED.reached();
         LOG.info("[Partition {}] The controller rejected ISR {}: {}", id, proposed, error);
-        backoffUntilMs = context.clock().monotonicMs() + REJECTED_BACKOFF_MS;
+        backOff();
         transitionToCommittedAgain();
       }
       case RETRY -> {

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class IsrStateTest {
   private static final LogId ID = new LogId("events", 0, new Uuid(1, 2));
@@ -417,6 +418,20 @@ class IsrStateTest {
     timers.advanceMs(IsrState.REJECTED_BACKOFF_MS);
     fetch(3, 10, 10);
     assertThat(proposals).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theOwnerLearnsOfTheEndOfABackoffSinceAnIdleFollowerSendsNothing(boolean stops) {
+    fetch(3, 10, 10);
+    isr.onMetadata(state(8, List.of(1, 2, 3), List.of(1, 2)), now());
+    if (stops) {
+      isr.stop();
+    }
+
+    timers.advanceMs(IsrState.REJECTED_BACKOFF_MS);
+
+    assertThat(changes).isEqualTo(stops ? 0 : 1);
   }
 
   @Test
