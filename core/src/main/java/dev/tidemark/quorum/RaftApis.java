@@ -13,6 +13,7 @@ import org.apache.kafka.common.message.FetchSnapshotResponseData;
 import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
 import org.apache.kafka.common.message.RemoveRaftVoterResponseData;
 import org.apache.kafka.common.message.VoteRequestData;
+import org.apache.kafka.common.message.VoteResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -86,6 +87,14 @@ final class RaftApis {
                         && (part.currentLeader().leaderId() < 0
                             || (known.isLeader(part.currentLeader().leaderId())
                                 && part.currentLeader().leaderEpoch() == known.epoch())));
+  }
+
+  /** Whether a Vote has reached another node than it was meant for. Raft repeats it at once. */
+  static boolean isMisdirectedVote(ApiMessage response) {
+    return response instanceof VoteResponseData vote
+        && vote.topics().stream()
+            .flatMap(topic -> topic.partitions().stream())
+            .anyMatch(part -> part.errorCode() == Errors.INVALID_VOTER_KEY.code());
   }
 
   static boolean isPreVote(ApiMessage request) {

@@ -309,7 +309,8 @@ final class RaftChannel implements NetworkChannel {
       RaftApis.copyRecords(response);
       if (isDropped.test(response)) {
         complete(RaftUtil.errorResponse(api, Errors.BROKER_NOT_AVAILABLE));
-      } else if (RaftApis.isErrorWithoutNewLeader(response, knownLeader.get())) {
+      } else if (RaftApis.isErrorWithoutNewLeader(response, knownLeader.get())
+          || RaftApis.isMisdirectedVote(response)) {
         long backoffMs =
             ++futileRequests > MAX_FAST_RETRIES ? Math.max(retryMs, SLOW_RETRY_MS) : retryMs;
         var unused = timers.schedule(backoffMs, () -> complete(response));

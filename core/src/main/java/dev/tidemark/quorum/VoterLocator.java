@@ -166,8 +166,7 @@ final class VoterLocator {
       if (isStored) {
         foundByStored.remove(address); // whatever was found in its place is a copy
       }
-      QuorumAddress stored =
-          own.filter(old -> !respondsAt(old) && !config.listed().contains(old)).orElse(null);
+      QuorumAddress stored = own.filter(old -> !respondsAt(old)).orElse(null);
       if (stored != null && equals(foundByStored.get(stored))) {
         return;
       }

@@ -328,21 +328,6 @@ public final class PartitionFollower extends PartitionReplica {
 
   // --- responses ---
 
-  private boolean awaitsResponseTo(FetchPosition requested) {
-    return isCurrent(requested)
-        && !isWriting()
-        && bytesAwaitingRoll == 0
-        && state == State.FETCHING
-        && hold != FetchHold.HELD;
-  }
-
-  /** Takes a response's {@link EarlierProducers}, before its records. */
-  public void onEarlierProducers(FetchPosition requested, byte[] snapshot) throws IOException {
-    if (awaitsResponseTo(requested)) {
-      EarlierProducers.restore(this, snapshot);
-    }
-  }
-
   /**
    * Handles the response to a fetch from {@code requested}. The response is ignored as outdated if
    * the follower's epoch or position has changed since (KAFKA-7786, KAFKA-13207).
@@ -352,7 +337,11 @@ public final class PartitionFollower extends PartitionReplica {
    */
   public FollowerStep onFetchResponse(FetchPosition requested, LeaderResponse response)
       throws IOException {
-    if (!awaitsResponseTo(requested)) {
+    if (!isCurrent(requested)
+        || isWriting()
+        || bytesAwaitingRoll > 0
+        || state != State.FETCHING
+        || hold == FetchHold.HELD) {
       Probe.OUTDATED_FETCH_ANSWER.reached();
       return step();
     }

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,6 +55,28 @@ class MovedVotersTest {
     assertThat(cluster.member(4).log().voters())
         .extracting(QuorumVoter::address)
         .containsExactly(at("n1"), at("n2"), at("n3"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"n2 n3 n1", "n3 n1 n2", "n2 n1 n3", "n2 n3 gone"})
+  void votersThatHaveTradedTheirListedAddressesElectALeader(String storedHosts) throws IOException {
+    String[] hosts = storedHosts.split(" ", -1);
+    QuorumCluster cluster =
+        storing(1, id -> new QuorumVoter(id, QuorumMember.directoryId(id), at(hosts[id - 1])));
+    AtomicInteger votes = new AtomicInteger();
+    cluster.network.tap(frame -> votes.addAndGet(frame.isRequest(ApiKeys.VOTE) ? 1 : 0));
+    for (QuorumMember member : cluster.members) {
+      member.start();
+      member.run(() -> member.log().checkForCopy());
+    }
+
+    assertThat(cluster.append(cluster.awaitActive(), "a", 5_000)).isTrue();
+    assertThat(cluster.awaitTopics(List.of("a"))).isTrue();
+    cluster.scheduler.runForMs(10_000);
+    assertThat(cluster.member(4).log().voters())
+        .extracting(QuorumVoter::address)
+        .containsExactly(at("n1"), at("n2"), at("n3"));
+    assertThat(votes).hasValueLessThan(500);
   }
 
   @Test

@@ -510,7 +510,7 @@ public final class ReplicaFetchSession implements SessionPartition.Owner {
       boolean readsNow = ready == Prefetch.Ready.NOW;
       int maxBytes = readsNow ? Math.max(0, limit - into.bytes) : 0;
       PartitionData data = partition.read(maxBytes, readsNow && into.bytes == 0);
-      into.bytes += SessionPartition.sizeOf(data);
+      into.bytes += FetchResponse.recordsSize(data);
       if (partition.isUrgent(data) || partition.hasMinorChange(data)) {
         into.parts.add(new Part(partition, data));
       } else if (waits && partition.hasUnsentRecords(data)) {

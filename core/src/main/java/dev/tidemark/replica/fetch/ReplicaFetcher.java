@@ -407,11 +407,7 @@ public final class ReplicaFetcher {
             ReplicaFetchFields.rangeIn(data),
             ReplicaFetchFields.purgeNoticeIn(data),
             ReplicaFetchFields.compactionNoticeIn(data));
-    byte[] producers = PrivateField.EARLIER_PRODUCERS.bytesIn(data);
     try {
-      if (producers != null) {
-        follower.onEarlierProducers(sentPosition, producers);
-      }
       return follower.onFetchResponse(sentPosition, leaderResponse);
     } catch (IOException e) {
       return onDiskFailure(follower, e);

@@ -8,7 +8,6 @@ import dev.tidemark.protocol.FileRecords;
 import dev.tidemark.protocol.field.PrivateField;
 import dev.tidemark.protocol.request.ReceivedRequest;
 import dev.tidemark.replica.CompactionNotice;
-import dev.tidemark.replica.EarlierProducers;
 import dev.tidemark.replica.LeaderObserver;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.ReplicaFetchResponse;
@@ -71,7 +70,6 @@ final class SessionPartition implements LeaderObserver {
   private CompactionMark sentMark = CompactionMark.NONE;
   private int sentError;
   private boolean sentFinalEnd;
-  private boolean sentProducers;
   private boolean isRecorded;
   private boolean isFromFullFetch;
   private boolean isUnconfirmed;
@@ -111,7 +109,6 @@ final class SessionPartition implements LeaderObserver {
     sentHighWatermark = newRequest.highWatermark();
     sentLogStartOffset = newRequest.logStartOffset();
     sentMark = newRequest.mark();
-    sentProducers = false;
     isRecorded = false;
   }
 
@@ -355,11 +352,6 @@ final class SessionPartition implements LeaderObserver {
         && from.log().epochs().epochForOffset(start - 1) >= 0) {
       PrivateField.EPOCH_VERIFIED.putFlag(data);
     }
-    if ((position.maxBytes() > 0 || position.atLeastOneBatch())
-        && EarlierProducers.areNeeded(from, position)
-        && !FetchResponse.isDivergingEpoch(data)) {
-      PrivateField.EARLIER_PRODUCERS.put(data, EarlierProducers.snapshotFor(from, position));
-    }
     // Records in flight may make the follower drop this response, which would count as received.
     if (from.isDraining() && ahead == null) {
       PrivateField.FINAL_END.putFlag(data);
@@ -412,7 +404,6 @@ final class SessionPartition implements LeaderObserver {
         || responseRequested
         || isUnconfirmed
         || data.errorCode() != sentError
-        || (!sentProducers && PrivateField.EARLIER_PRODUCERS.isIn(data))
         || (!sentFinalEnd && PrivateField.FINAL_END.isIn(data))
         || FetchResponse.isDivergingEpoch(data);
   }
@@ -438,7 +429,6 @@ final class SessionPartition implements LeaderObserver {
     responseRequested = false;
     sentError = data.errorCode();
     sentFinalEnd = PrivateField.FINAL_END.isIn(data);
-    sentProducers |= PrivateField.EARLIER_PRODUCERS.isIn(data);
     if (data.errorCode() == Errors.NONE.code()) {
       sentHighWatermark = data.highWatermark();
       sentLogStartOffset = data.logStartOffset();
@@ -446,23 +436,13 @@ final class SessionPartition implements LeaderObserver {
     }
   }
 
-  /**
-   * Whether {@code data} has no records although the log has some beyond those in flight, or had no
-   * room for the producers.
-   */
+  /** Whether {@code data} has no records although the log has some beyond those in flight. */
   boolean hasUnsentRecords(PartitionData data) {
     return leader != null
         && data.errorCode() == Errors.NONE.code()
         && !FetchResponse.isDivergingEpoch(data)
         && FetchResponse.recordsSize(data) == 0
-        && (leader.log().logEndOffset() > readOffset()
-            || (!sentProducers && ahead == null && EarlierProducers.areNeeded(leader, request)));
-  }
-
-  /** How much of the response's size limit {@code data} takes. */
-  static int sizeOf(PartitionData data) {
-    byte[] producers = PrivateField.EARLIER_PRODUCERS.bytesIn(data);
-    return FetchResponse.recordsSize(data) + (producers == null ? 0 : producers.length);
+        && leader.log().logEndOffset() > readOffset();
   }
 
   static void release(PartitionData data) {
