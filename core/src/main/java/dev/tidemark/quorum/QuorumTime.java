@@ -1,7 +1,6 @@
 package dev.tidemark.quorum;
 
 import dev.tidemark.env.Clock;
-import java.util.function.LongSupplier;
 import org.apache.kafka.common.utils.StretchedTimer;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Timer;
@@ -47,21 +46,29 @@ final class QuorumTime implements Time {
   @Override
   public Timer timer(long timeoutMs) {
     if (timeoutMs == RaftClientConfigs.NO_REQUEST_TIMEOUT_MS) { // the timer of RemoveRaftVoter
-      return scaled(timeouts.requestTimeoutMs(), timeouts.requestTimeoutMs(), floor::ms);
+      return scaled(timeouts.requestTimeoutMs(), timeouts.requestTimeoutMs());
     }
     long electionMs = timeouts.electionTimeoutMs();
-    if (timeoutMs >= electionMs && timeoutMs < 2 * electionMs) {
-      return scaled(timeoutMs, electionMs, floor::ms);
+    long fetchMs = timeouts.fetchTimeoutMs();
+    if (timeoutMs == fetchMs || timeoutMs == 3 * fetchMs / 2) {
+      // A timeout that was shortened for a dead leader does not wait for its stalls.
+      return new StretchedTimer(
+          this,
+          timeoutMs,
+          ms -> stretch(ms, fetchMs, Math.max(floor.ms(), ms < fetchMs ? 0 : stalls.timeoutMs())));
     }
-    return timeoutMs <= 3L * timeouts.fetchTimeoutMs() / 2
-        ? scaled(
-            timeoutMs, timeouts.fetchTimeoutMs(), () -> Math.max(floor.ms(), stalls.timeoutMs()))
-        : Time.super.timer(timeoutMs);
+    if (timeoutMs >= electionMs && timeoutMs < 2 * electionMs) {
+      return scaled(timeoutMs, electionMs);
+    }
+    return timeoutMs <= 3 * fetchMs / 2 ? scaled(timeoutMs, fetchMs) : Time.super.timer(timeoutMs);
   }
 
-  private Timer scaled(long timeoutMs, long configuredMs, LongSupplier leastMs) {
-    return new StretchedTimer(
-        this, timeoutMs, ms -> Math.max(ms, ms * leastMs.getAsLong() / Math.max(1, configuredMs)));
+  private Timer scaled(long timeoutMs, long configuredMs) {
+    return new StretchedTimer(this, timeoutMs, ms -> stretch(ms, configuredMs, floor.ms()));
+  }
+
+  private static long stretch(long ms, long configuredMs, long leastMs) {
+    return Math.max(ms, ms * leastMs / Math.max(1, configuredMs));
   }
 
   @Override

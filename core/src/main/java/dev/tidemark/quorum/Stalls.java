@@ -13,24 +13,36 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * Fetch how long they should wait, judging by its earlier stalls.
  */
 final class Stalls {
+  private static final long MIN_STALL_MS = 150;
+
   /** The longest timeout. A longer stall was a freeze, and says nothing about the next. */
   private static final long MAX_MS = 5_000;
 
   /** Kafka's fetch timeout. It stays, since full collections can be hours apart. */
-  private static final long MAX_LASTING_MS = 2_000;
+  private static final long LASTING_MS = 2_000;
 
   private static final long RECENT_MS = 10_000;
 
   /** Stalls grow, and part of each passes unnoticed while the node would have been idle. */
   private static final int MARGIN = 5;
 
+  private record Timeout(long ms, long untilMs) {
+    static final Timeout NONE = new Timeout(0, Long.MIN_VALUE);
+
+    long at(long nowMs) {
+      return nowMs < untilMs ? ms : 0;
+    }
+  }
+
   private final Clock clock;
   private final long configuredMs;
-  private final Map<Integer, Long> byPeer = new HashMap<>();
+  private final Map<Integer, Timeout> byPeer = new HashMap<>();
+  private Timeout announced = Timeout.NONE;
+
+  /** Gives the messages that arrived during a stall time to be read. */
+  private Timeout afterOwnStall = Timeout.NONE;
+
   private long dueMs = Long.MAX_VALUE;
-  private long lastingMs;
-  private long recentMs;
-  private long recentUntilMs = Long.MIN_VALUE;
   private int epoch = -1;
 
   Stalls(Clock clock, QuorumTimeouts timeouts) {
@@ -43,12 +55,11 @@ final class Stalls {
     long nowMs = clock.monotonicMs();
     long lateMs = nowMs > dueMs ? nowMs - dueMs : 0;
     dueMs = nowMs + nextWithinMs;
-    long neededMs = Math.min(MAX_MS, MARGIN * lateMs);
-    if (neededMs > configuredMs && lateMs <= MAX_MS && epoch >= 0) {
+    if (lateMs >= MIN_STALL_MS && lateMs <= MAX_MS && epoch >= 0) {
       Probe.QUORUM_NODE_STALLS.reached();
-      lastingMs = Math.max(lastingMs, Math.min(MAX_LASTING_MS, neededMs));
-      recentMs = Math.max(nowMs < recentUntilMs ? recentMs : 0, neededMs);
-      recentUntilMs = nowMs + RECENT_MS;
+      long neededMs = Math.min(MAX_MS, MARGIN * lateMs);
+      announced = new Timeout(Math.max(announced.at(nowMs), neededMs), nowMs + RECENT_MS);
+      afterOwnStall = new Timeout(MAX_MS, nowMs + configuredMs / 2);
     }
   }
 
@@ -62,26 +73,28 @@ final class Stalls {
 
   /** The least fetch timeout, for this node's stalls and those of its leader or followers. */
   long timeoutMs() {
-    long timeoutMs = ownMs();
-    for (long peerMs : byPeer.values()) {
-      timeoutMs = Math.max(timeoutMs, peerMs);
+    long nowMs = clock.monotonicMs();
+    long timeoutMs = afterOwnStall.at(nowMs);
+    for (Timeout peer : byPeer.values()) {
+      timeoutMs = Math.max(timeoutMs, peer.at(nowMs));
     }
     return timeoutMs;
   }
 
-  private long ownMs() {
-    return clock.monotonicMs() < recentUntilMs ? Math.max(recentMs, lastingMs) : lastingMs;
-  }
-
   /** Adds nothing for a node that has not stalled. */
   void announceIn(ApiMessage fetch) {
-    if (lastingMs > 0) {
-      PrivateField.STALL_TIMEOUT.putLong(fetch, ownMs());
+    if (announced.ms > 0) {
+      PrivateField.STALL_TIMEOUT.putLong(
+          fetch, Math.max(LASTING_MS, announced.at(clock.monotonicMs())));
     }
   }
 
   void onReceived(int peerId, ApiMessage fetch) {
     long peerMs = Math.min(MAX_MS, PrivateField.STALL_TIMEOUT.longIn(fetch, 0));
-    byPeer.compute(peerId, (id, before) -> peerMs > 0 ? peerMs : null);
+    if (peerMs > 0) {
+      byPeer.put(peerId, new Timeout(peerMs, clock.monotonicMs() + RECENT_MS));
+    } else {
+      byPeer.remove(peerId);
+    }
   }
 }

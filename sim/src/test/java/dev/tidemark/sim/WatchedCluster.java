@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
@@ -28,8 +29,11 @@ final class WatchedCluster {
   }
 
   WatchedCluster(int seed, List<String> roles) throws IOException {
-    cluster =
-        new SimulatedCluster(seed, null).formatted(roles, ClusterNode.SHIPPED_TIMEOUTS).startAll();
+    this(seed, roles, ClusterNode.SHIPPED_TIMEOUTS);
+  }
+
+  WatchedCluster(int seed, List<String> roles, Map<String, String> configs) throws IOException {
+    cluster = new SimulatedCluster(seed, null).formatted(roles, configs).startAll();
     assertThat(cluster.create(1, "t", 3, 3)).isEqualTo(Errors.NONE);
     runForMs(2_000 + cluster.randomness("phase").nextInt(1_000));
   }
