@@ -33,11 +33,22 @@ public final class SegmentAges {
         maxOffset);
   }
 
-  /** Like {@link #expiredBelow}, for local retention. A timestamp in the future keeps nothing. */
-  public long agedBelow(long localMs, long localBytes, long maxOffset) throws IOException {
+  /**
+   * Like {@link #expiredBelow}, for local retention. A timestamp in the future keeps nothing.
+   *
+   * @param idleMs how long the active segment stays after its last write, whatever its timestamps.
+   *     Otherwise each append of a backfill would become an object.
+   */
+  public long agedBelow(long localMs, long localBytes, long idleMs, long maxOffset)
+      throws IOException {
     long nowMs = state.clock.expiryMs();
     return dueBelow(
-        segment -> localMs >= 0 && nowMs - writtenMs(segment, nowMs) > localMs,
+        segment ->
+            localMs >= 0
+                && nowMs - writtenMs(segment, nowMs) > localMs
+                && (idleMs == 0
+                    || !segment.equals(state.segments.active())
+                    || nowMs - state.dir.lastModifiedMs(segment.name()) > idleMs),
         // With 0 the active segment would always be due, and each append would become an object.
         localBytes == 0 ? 1 : localBytes,
         maxOffset);

@@ -14,6 +14,9 @@ public enum FollowerStep {
    */
   LIST_OFFSETS,
 
+  /** Get the {@link EarlierProducers} with ListOffsets, because the tiered log is empty. */
+  FETCH_PRODUCERS,
+
   /** Get the leader's log start offset without fetching, because the disk is full. */
   POLL_LOG_START,
   /** Wait until the follower's sync completes. */
@@ -43,6 +46,7 @@ public enum FollowerStep {
   /** Whether the step takes only a write to disk or a round trip, after which a fetch follows. */
   public boolean isShort() {
     return this == LIST_OFFSETS
+        || this == FETCH_PRODUCERS
         || this == AWAIT_SYNC
         || this == AWAIT_TRUNCATION
         || this == AWAIT_ROLL;

@@ -75,6 +75,7 @@ public final class PartitionFollower extends PartitionReplica {
   private State state;
   private FetchHold hold = FetchHold.NONE;
   private boolean isAdoptingMark;
+  private boolean hasAskedForProducers;
   private boolean hasWriteFailed;
   private boolean lacksSpaceToTruncate;
   private int lastFetchEpoch = -1;
@@ -264,8 +265,11 @@ public final class PartitionFollower extends PartitionReplica {
     if (state == State.FETCHING && pace != null && pace.isPaused()) {
       return FollowerStep.AWAIT_WRITE_BACK;
     }
-    return state == State.FETCHING && hold == FetchHold.HELD
-        ? FollowerStep.AWAIT_RELEASE
+    if (state == State.FETCHING && hold == FetchHold.HELD) {
+      return FollowerStep.AWAIT_RELEASE;
+    }
+    return state == State.FETCHING && !hasAskedForProducers && EarlierProducers.mayBeLacking(this)
+        ? FollowerStep.FETCH_PRODUCERS
         : state.step;
   }
 
@@ -428,7 +432,7 @@ public final class PartitionFollower extends PartitionReplica {
     return step();
   }
 
-  /** Suspends fetching while the manifest is written. */
+  /** Suspends fetching while the manifest or the {@link EarlierProducers} are written. */
   void beginAdoptingMark() {
     isAdoptingMark = true;
     hasWriteFailed = false;
@@ -651,6 +655,7 @@ public final class PartitionFollower extends PartitionReplica {
   /** The log was truncated. Fetching resumes once the truncation is durable. */
   void onTruncated() {
     marks().onTruncated();
+    hasAskedForProducers = false;
     Promotion.follow(this, false);
     transitionTo(State.FETCHING);
     setHighWatermark(clampToLog(highWatermark()));
@@ -701,6 +706,16 @@ public final class PartitionFollower extends PartitionReplica {
       // The fetch offset should be in range now. If it is still rejected, the backoff prevents a
       // request storm.
       return FollowerStep.BACK_OFF;
+    }
+    return step();
+  }
+
+  /** Handles the result of {@link FollowerStep#FETCH_PRODUCERS}. */
+  public FollowerStep onEarlierProducers(FetchPosition requested, byte[] snapshot)
+      throws IOException {
+    if (isCurrent(requested) && step() == FollowerStep.FETCH_PRODUCERS) {
+      EarlierProducers.store(this, snapshot);
+      hasAskedForProducers = true;
     }
     return step();
   }

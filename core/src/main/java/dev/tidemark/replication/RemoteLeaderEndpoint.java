@@ -13,6 +13,7 @@ import dev.tidemark.replica.PolledLeader;
 import dev.tidemark.replica.fetch.LeaderConnection;
 import dev.tidemark.replica.fetch.ListOffsetsQuery;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -190,29 +191,37 @@ final class RemoteLeaderEndpoint implements LeaderConnection, LeaderChannel {
   }
 
   private void listOffset(ListOffsetsQuery query, long timestamp, OffsetReply reply) {
-    ListOffsetsRequestData request =
-        new ListOffsetsRequestData()
-            .setReplicaId(brokerId)
-            .setTopics(
-                List.of(
-                    new ListOffsetsTopic()
-                        .setName(query.id().topic())
-                        .setPartitions(
-                            List.of(
-                                new ListOffsetsPartition()
-                                    .setPartitionIndex(query.id().partition())
-                                    .setCurrentLeaderEpoch(query.leaderEpoch())
-                                    .setTimestamp(timestamp)))));
+    listOffset(
+        query,
+        new ListOffsetsPartition().setTimestamp(timestamp),
+        found -> reply.onReply(Errors.forCode(found.errorCode()), found.offset()));
+  }
+
+  @Override
+  public void fetchProducers(
+      ListOffsetsQuery query, long offset, BiConsumer<Errors, byte[]> reply) {
+    var partition = new ListOffsetsPartition().setTimestamp(ListOffsetsRequest.EARLIEST_TIMESTAMP);
+    PrivateField.EARLIER_PRODUCERS.putLong(partition, offset);
+    listOffset(
+        query,
+        partition,
+        found ->
+            reply.accept(
+                Errors.forCode(found.errorCode()),
+                PrivateField.EARLIER_PRODUCERS.entriesIn(found).array()));
+  }
+
+  private void listOffset(
+      ListOffsetsQuery query,
+      ListOffsetsPartition partition,
+      Consumer<ListOffsetsPartitionResponse> done) {
+    partition.setPartitionIndex(query.id().partition()).setCurrentLeaderEpoch(query.leaderEpoch());
+    var topic =
+        new ListOffsetsTopic().setName(query.id().topic()).setPartitions(List.of(partition));
     listOffsets(
-        request,
+        new ListOffsetsRequestData().setReplicaId(brokerId).setTopics(List.of(topic)),
         config.fetching().timeoutMs(),
-        response -> {
-          if (response == null) {
-            reply.onReply(Errors.NETWORK_EXCEPTION, -1);
-          } else {
-            complete(response, reply);
-          }
-        });
+        response -> done.accept(onlyPartitionOf(response)));
   }
 
   @Override
@@ -243,13 +252,15 @@ final class RemoteLeaderEndpoint implements LeaderConnection, LeaderChannel {
         });
   }
 
-  private static void complete(ListOffsetsResponseData response, OffsetReply reply) {
-    if (response.topics().size() != 1 || response.topics().get(0).partitions().size() != 1) {
-      reply.onReply(Errors.UNKNOWN_SERVER_ERROR, -1);
-      return;
+  private static ListOffsetsPartitionResponse onlyPartitionOf(
+      @Nullable ListOffsetsResponseData response) {
+    if (response != null
+        && response.topics().size() == 1
+        && response.topics().get(0).partitions().size() == 1) {
+      return response.topics().get(0).partitions().get(0);
     }
-    ListOffsetsPartitionResponse partition = response.topics().get(0).partitions().get(0);
-    reply.onReply(Errors.forCode(partition.errorCode()), partition.offset());
+    Errors error = response == null ? Errors.NETWORK_EXCEPTION : Errors.UNKNOWN_SERVER_ERROR;
+    return new ListOffsetsPartitionResponse().setErrorCode(error.code()).setOffset(-1);
   }
 
   @Override

@@ -89,6 +89,7 @@ final class TieredHistory {
     configs.put("tidemark.remote.object.bytes", "" + objectBytes);
     configs.put("tidemark.remote.cache.bytes", "" + (500 << randomness.nextInt(8)));
     configs.put("tidemark.remote.delete.delay.ms", "" + randomness.nextInt(2_000));
+    configs.put("log.retention.check.interval.ms", "1000");
     configs.put("auto.leader.rebalance.enable", "false");
     configs.put("transaction.state.log.num.partitions", "1");
     cluster.formatted(ROLES, configs);

@@ -37,6 +37,8 @@ abstract class TieredFixture {
           "s3://history",
           "remote.log.manager.task.interval.ms",
           "200",
+          "log.retention.check.interval.ms",
+          "1000",
           "tidemark.remote.object.bytes",
           "2048",
           "tidemark.remote.delete.delay.ms",

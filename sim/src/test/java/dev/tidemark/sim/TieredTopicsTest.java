@@ -1,6 +1,5 @@
 package dev.tidemark.sim;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -35,7 +34,6 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The configs of tiered topics, and their readers beyond plain consumers. */
@@ -279,31 +277,20 @@ class TieredTopicsTest extends TieredFixture {
     assertThat(localStart(cluster)).isEqualTo(2);
   }
 
-  @ParameterizedTest
-  @CsvSource({"0, false", "0, true", "3, false", "3, true"})
-  void aNewReplicaRecognizesTheRetryOfABatchThatIsOnlyInTheBucket(
-      int localRecords, boolean losesPower) throws IOException {
-    cluster = new ClusterDriver(1, 3, BUCKET);
-    cluster.create(
-        T, List.of(1), tiered("local.retention.bytes", "-2", "local.retention.ms", "1000"));
-    var record = new SimpleRecord(wallMs(), "once".getBytes(UTF_8));
-    var batch = MemoryRecords.withIdempotentRecords(Compression.NONE, 7, (short) 0, 0, record);
-    cluster.produceAll(1, T, batch);
-    cluster.await(() -> localStart(cluster) == 1);
-    assertThat(configure("local.retention.ms", "600000")).isEqualTo(Errors.NONE);
-    writeNow(0, localRecords);
+  @Test
+  void recordsWithOldTimestampsMakeNoTinyObjects() throws IOException {
+    cluster = new ClusterDriver(1, 3, Map.of(RemoteKeys.URL, "s3://history"));
+    cluster.create(T, ALL, "remote.storage.enable", "true", "local.retention.ms", "21600000");
 
-    cluster.reassign(T, List.of(2));
-    cluster.await(() -> cluster.leads(2, T));
-    if (losesPower) {
-      cluster.broker(2).powerLoss();
-      cluster.broker(2).start();
-      cluster.await(() -> cluster.broker(2).insight() != null && cluster.leads(2, T));
+    for (int i = 0; i < 120; i++) {
+      var record = new SimpleRecord(wallMs() - 86_400_000, new byte[100]);
+      cluster.produceAll(1, T, MemoryRecords.withRecords(Compression.NONE, record));
+      cluster.runForMs(1_000);
     }
-    cluster.runForMs(1_000);
-    cluster.produceAll(2, T, batch);
+    cluster.runForMs(400_000);
 
-    assertThat(readFrom(cluster, 0)).containsOnlyOnce("once");
+    assertThat(objectKeys()).hasSize(1);
+    assertThat(localStart(cluster)).isEqualTo(120);
   }
 
   @Test

@@ -13,6 +13,7 @@ import dev.tidemark.api.CheckedTopic;
 import dev.tidemark.network.Request;
 import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.protocol.field.ExpectedEnd;
+import dev.tidemark.protocol.field.PrivateField;
 import dev.tidemark.protocol.field.ReadPointField;
 import dev.tidemark.protocol.field.RestoreField;
 import dev.tidemark.protocol.request.ReceivedRequest;
@@ -165,11 +166,15 @@ final class RecordRules {
 
   /**
    * Requires CLUSTER_ACTION for a read point request, since it acts on behalf of a follower and can
-   * steer consumers away from that follower.
+   * steer consumers away from that follower. The same goes for a request for the producers.
    */
   private static Errors checkListing(ListOffsetsTopic topic, Permissions caller) {
     boolean forFollower =
-        topic.partitions().stream().anyMatch(partition -> ReadPointField.of(partition) != null);
+        topic.partitions().stream()
+            .anyMatch(
+                partition ->
+                    ReadPointField.of(partition) != null
+                        || PrivateField.EARLIER_PRODUCERS.isIn(partition));
     return forFollower && !caller.allowsOnCluster(CLUSTER_ACTION)
         ? Errors.TOPIC_AUTHORIZATION_FAILED
         : caller.check(DESCRIBE, TOPIC, topic.name());

@@ -103,7 +103,8 @@ public final class ProducerState {
         .map(window -> window.below(offset))
         .filter(Objects::nonNull)
         .sorted(
-            Comparator.comparingLong(ProducerWindow::lastTimestampMs)
+            Comparator.comparingLong(ProducerState::lastOffset)
+                .thenComparingLong(ProducerWindow::lastTimestampMs)
                 .reversed()
                 .thenComparing(BY_ID))
         .limit(max)

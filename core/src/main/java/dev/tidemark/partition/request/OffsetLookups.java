@@ -12,6 +12,7 @@ import dev.tidemark.metadata.ReadConfig;
 import dev.tidemark.partition.Partitions;
 import dev.tidemark.protocol.field.PrivateField;
 import dev.tidemark.protocol.field.ReadPointField;
+import dev.tidemark.replica.EarlierProducers;
 import dev.tidemark.replica.LeaderProofs;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
@@ -214,6 +215,13 @@ final class OffsetLookups {
     ReadConfig topic = gates.topics().of(query.topic());
     if (query.searchesByTimestamp()) {
       search(query, done, onFailure);
+    } else if (leader != null
+        && !query.isFromClient()
+        && PrivateField.EARLIER_PRODUCERS.isIn(requested)) {
+      ListOffsetsPartitionResponse response = listOffset(query);
+      long offset = PrivateField.EARLIER_PRODUCERS.longIn(requested, 0);
+      PrivateField.EARLIER_PRODUCERS.put(response, EarlierProducers.snapshotOf(leader, offset));
+      done.accept(response);
     } else if (leader == null || !isReadPoint(query)) {
       done.accept(listOffset(query));
     } else if (point == null) {

@@ -103,9 +103,9 @@ public enum PrivateField {
   EARLIER_PRODUCERS(
       10_170,
       Release.FIFTH,
-      "FetchResponse.responses.partitions",
-      "a producer snapshot",
-      "To a follower whose tiered log is empty: the sequences of the batches below its fetch offset."),
+      "ListOffsetsRequest.topics.partitions ListOffsetsResponse.topics.partitions",
+      "request: int64 offset; response: a producer snapshot",
+      "For a follower whose tiered log is empty: the sequences of the batches below that offset."),
   READ_POINT(
       10_061,
       Release.SECOND,

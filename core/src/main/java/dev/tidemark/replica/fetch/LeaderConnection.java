@@ -1,6 +1,7 @@
 package dev.tidemark.replica.fetch;
 
 import dev.tidemark.replica.PolledLeader;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -23,6 +24,9 @@ public interface LeaderConnection {
    * after any error.
    */
   void fetchLogStart(ListOffsetsQuery query, int epoch, Consumer<@Nullable PolledLeader> reply);
+
+  /** Gets a snapshot of the producers below an offset; it is empty with an error. */
+  void fetchProducers(ListOffsetsQuery query, long offset, BiConsumer<Errors, byte[]> reply);
 
   /** Closes the connection and abandons any outstanding response. */
   void drop();

@@ -446,6 +446,7 @@ public final class ReplicaFetcher {
     switch (step) {
       case BACK_OFF -> backOff(state);
       case LIST_OFFSETS -> listOffsets(state);
+      case FETCH_PRODUCERS -> fetchProducers(state);
       case POLL_LOG_START -> pollLogStart(state);
       default -> {
         // The follower waits for its disk, metadata or its quota, or has stopped. A callback
@@ -487,45 +488,68 @@ public final class ReplicaFetcher {
   }
 
   private void listOffsets(FollowerFetchState state) {
-    FetchPosition requested = state.follower.position();
-    long number = ++state.listOffsetsNumber;
-    state.suspended = true;
-    context
-        .timers()
-        .schedule(
-            config.timeoutMs(),
-            () -> onOffsets(state, number, requested, Errors.REQUEST_TIMED_OUT, -1, -1));
+    Query query = new Query(state);
     connection.fetchOffsetRange(
-        new ListOffsetsQuery(state.follower.log().id(), requested.leaderEpoch()),
-        (error, start, end) -> onOffsets(state, number, requested, error, start, end));
+        query.partition,
+        (error, start, end) ->
+            query.complete(
+                error, () -> state.follower.onLeaderOffsets(query.requested, start, end)));
   }
 
-  private void onOffsets(
-      FollowerFetchState state,
-      long number,
-      FetchPosition requested,
-      Errors error,
-      long start,
-      long end) {
-    if (number != state.listOffsetsNumber || !isActive(state)) {
-      return;
+  private void fetchProducers(FollowerFetchState state) {
+    Query query = new Query(state);
+    connection.fetchProducers(
+        query.partition,
+        query.requested.fetchOffset(),
+        (error, snapshot) -> {
+          state.onResponse(error); // a follower in the ISR may be asking a leader just elected
+          query.complete(error, () -> state.follower.onEarlierProducers(query.requested, snapshot));
+        });
+  }
+
+  private interface Outcome {
+    FollowerStep apply() throws IOException;
+  }
+
+  /** A ListOffsets request, which suspends its follower until the response or the timeout. */
+  private final class Query {
+    private final FollowerFetchState state;
+    private final FetchPosition requested;
+    private final ListOffsetsQuery partition;
+    private final long number;
+
+    Query(FollowerFetchState state) {
+      this.state = state;
+      this.requested = state.follower.position();
+      this.partition = new ListOffsetsQuery(state.follower.log().id(), requested.leaderEpoch());
+      this.number = ++state.listOffsetsNumber;
+      state.suspended = true;
+      context.timers().schedule(config.timeoutMs(), () -> complete(this::fail));
     }
-    state.listOffsetsNumber++;
-    state.suspended = false;
-    applyStep(state, applyOffsets(state.follower, requested, error, start, end));
-    maybeSend();
-  }
 
-  private static FollowerStep applyOffsets(
-      PartitionFollower follower, FetchPosition requested, Errors error, long start, long end) {
-    if (error != Errors.NONE) {
-      follower.onListOffsetsFailed(requested);
+    void complete(Errors error, Outcome success) {
+      complete(error == Errors.NONE ? success : this::fail);
+    }
+
+    private FollowerStep fail() {
+      state.follower.onListOffsetsFailed(requested);
       return FollowerStep.BACK_OFF;
     }
-    try {
-      return follower.onLeaderOffsets(requested, start, end);
-    } catch (IOException e) {
-      return onDiskFailure(follower, e);
+
+    private void complete(Outcome outcome) {
+      if (number != state.listOffsetsNumber || !isActive(state)) {
+        return;
+      }
+      state.listOffsetsNumber++;
+      state.suspended = false;
+      FollowerStep step;
+      try {
+        step = outcome.apply();
+      } catch (IOException e) {
+        step = onDiskFailure(state.follower, e);
+      }
+      applyStep(state, step);
+      maybeSend();
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.tidemark.tier.leader;
 
+import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.env.Probe;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.SegmentAges;
@@ -64,7 +65,7 @@ final class TierRetention {
         || (lagBytes >= context.objectBytes()
             && (tier.lagMs() == 0
                 || tier.lagBytes() == 0
-                || new SegmentAges(log).agedBelow(tier.lagMs(), tier.lagBytes(), Long.MAX_VALUE)
+                || new SegmentAges(log).agedBelow(tier.lagMs(), tier.lagBytes(), 0, Long.MAX_VALUE)
                     > mark.endOffset()));
   }
 
@@ -100,6 +101,9 @@ final class TierRetention {
         .agedBelow(
             localLimit(config.tier().localMs(), config.retentionMs()),
             localLimit(config.tier().localBytes(), config.retentionBytes()),
+            leader.mayAwaitDiskSpace()
+                ? 0
+                : context.config().get(SupportedConfigs.LOG_RETENTION_CHECK_INTERVAL_MS),
             maxOffset);
   }
 

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -179,6 +180,12 @@ final class FakeLeader implements LeaderConnection {
     }
     PrivateField.LOG_END_OFFSET.putLong(data, answer.logEndOffset());
     return data;
+  }
+
+  @Override
+  public void fetchProducers(
+      ListOffsetsQuery query, long offset, BiConsumer<Errors, byte[]> reply) {
+    throw new AssertionError("no log of these tests is tiered");
   }
 
   @Override

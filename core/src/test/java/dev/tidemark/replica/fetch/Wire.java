@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -119,6 +120,12 @@ final class Wire implements LeaderConnection {
     isServing = false;
     isBroken = false;
     inFlight = 0;
+  }
+
+  @Override
+  public void fetchProducers(
+      ListOffsetsQuery query, long offset, BiConsumer<Errors, byte[]> reply) {
+    throw new AssertionError("no log of these tests is tiered");
   }
 
   @Override
