@@ -274,7 +274,7 @@ final class RaftNode {
       inTurn = false;
     }
     if (!isClosed) {
-      // Fetches come more often, so this limit costs no turn. It shows how long a stall was.
+      // The limit shows how long a stall was. It costs no turn while Fetches come.
       long delayMs =
           Math.min(untilNextTurnMs(), config.timeouts().fetchMaxWaitMs() + ROUND_TRIP_MS);
       stalls.onRunning(delayMs);

@@ -63,7 +63,11 @@ final class VoterLocator {
    */
   QuorumAddress route(int nodeId, QuorumAddress stored) {
     Candidate found = foundByStored.get(stored);
-    return found != null && (nodeId < 0 || nodeId == found.nodeId) ? found.address : stored;
+    if (found == null || (nodeId >= 0 && nodeId != found.nodeId)) {
+      return stored;
+    }
+    candidates.computeIfAbsent(stored, Candidate::new).ask(false); // what was found may be a copy
+    return found.address;
   }
 
   /** Makes this node report its address while the condition holds. */
@@ -80,16 +84,18 @@ final class VoterLocator {
   }
 
   /**
-   * Looks for the voter with this address, unless the configs have that address too. If this node
-   * has moved, it asks in any case, since the others cannot find it otherwise.
+   * Looks for the voter with this address, unless the configs have that address too and no other
+   * node has claimed it. If this node has moved, it asks in any case, since the others cannot find
+   * it otherwise.
    */
   void search(QuorumAddress stored) {
     boolean reports = hasMoved.getAsBoolean();
-    if (config.listed().contains(stored) && !reports) {
+    boolean isRouted = foundByStored.containsKey(stored);
+    if (config.listed().contains(stored) && !reports && !isRouted) {
       return;
     }
     Set<QuorumAddress> places = new LinkedHashSet<>(config.listed().candidates(stored.port()));
-    if (reports || respondsAt(stored)) {
+    if (reports || isRouted || respondsAt(stored)) {
       places.add(stored);
     }
     places.addAll(reported.recent());

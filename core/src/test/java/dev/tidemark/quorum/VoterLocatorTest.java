@@ -85,12 +85,17 @@ class VoterLocatorTest {
   }
 
   private RaftChannel afterSearch(Map<String, String> otherLists, int idAtStored) {
-    run(2, "new2");
     run(idAtStored, "old2");
+    return afterSearchFor(STORED, "new1:9093,new2:9093", otherLists);
+  }
+
+  private RaftChannel afterSearchFor(
+      QuorumAddress wanted, String bootstrapServers, Map<String, String> otherLists) {
+    run(2, "new2");
     Map<String, String> configs = new HashMap<>(otherLists);
     configs.put("listeners", "PLAINTEXT://new1:9092,CONTROLLER://new1:9093");
     configs.put("controller.listener.names", "CONTROLLER");
-    configs.put("controller.quorum.bootstrap.servers", "new1:9093,new2:9093");
+    configs.put("controller.quorum.bootstrap.servers", bootstrapServers);
     RaftChannel channel =
         new RaftChannel(
             new VirtualDialer(shard),
@@ -114,7 +119,7 @@ class VoterLocatorTest {
     channel
         .locator()
         .recognizeVotersWith(status -> Optional.of(STORED).filter(at -> status.nodeId() == 2));
-    shard.execute(() -> channel.locator().search(STORED));
+    shard.execute(() -> channel.locator().search(wanted));
     scheduler.runForMs(100);
     return channel;
   }
@@ -132,6 +137,18 @@ class VoterLocatorTest {
           outbox.release(failure -> {});
         });
     scheduler.runForMs(100);
+  }
+
+  @Test
+  void aListedVoterThatReturnsGetsItsRequestsBackFromACopy() {
+    QuorumAddress another = new QuorumAddress("unlisted3", 9093);
+    RaftChannel channel = afterSearchFor(another, "new1:9093,old2:9093,new2:9093", Map.of());
+    run(2, "old2");
+    scheduler.runForMs(1_000);
+
+    sendToStoredAddress(channel, 2);
+
+    assertThat(channel.locator().route(2, STORED)).isEqualTo(STORED);
   }
 
   @ParameterizedTest
