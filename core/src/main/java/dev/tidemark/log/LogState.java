@@ -382,6 +382,7 @@ final class LogState {
         logEndOffset);
     windows.forEach(producers::restore);
     snapshots.take(logEndOffset, producers);
+    truncations++; // a copy or a view of the log without them is outdated
     changed = true;
   }
 

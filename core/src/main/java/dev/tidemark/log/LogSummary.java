@@ -8,6 +8,7 @@ import dev.tidemark.log.file.PartitionFiles;
 import dev.tidemark.log.manifest.ManifestFile;
 import dev.tidemark.log.manifest.ReplicaManifest;
 import dev.tidemark.log.producer.ProducerSnapshot;
+import dev.tidemark.log.producer.ProducerSnapshots;
 import dev.tidemark.log.segment.SegmentMarkers;
 import dev.tidemark.log.segment.SegmentSummary;
 import dev.tidemark.log.segment.TxnIndexChecksum;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -126,8 +128,17 @@ public final class LogSummary {
     boolean isActiveUncreated = !foundActive && active.size() == 0;
     return found + (isActiveUncreated ? 1 : 0) == segments.size()
         && hasSealedIndexes(names)
+        && !hasLaterProducers(names)
         && TxnIndexChecksum.unverified(dir, names).isEmpty()
         && !(ManifestFile.isAmong(names) && isOutdatedBy(ManifestFile.read(dir)));
+  }
+
+  /** An empty log gets its earlier producers without an append. */
+  private boolean hasLaterProducers(List<String> names) {
+    return producers.length == 0
+        && segments.get(0).size() == 0
+        && Arrays.binarySearch(snapshots, logEndOffset) < 0
+        && names.contains(ProducerSnapshots.name(logEndOffset));
   }
 
   /** Only recovery rebuilds a lost index, without which each lookup scans the segment. */

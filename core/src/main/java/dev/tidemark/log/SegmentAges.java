@@ -36,8 +36,8 @@ public final class SegmentAges {
   /**
    * Like {@link #expiredBelow}, for local retention. A timestamp in the future keeps nothing.
    *
-   * @param idleMs how long the active segment stays after its last write, whatever its timestamps.
-   *     Otherwise each append of a backfill would become an object.
+   * @param idleMs how long a segment stays after its last write, whatever its timestamps. Otherwise
+   *     each append of a backfill would become an object.
    */
   public long agedBelow(long localMs, long localBytes, long idleMs, long maxOffset)
       throws IOException {
@@ -46,9 +46,7 @@ public final class SegmentAges {
         segment ->
             localMs >= 0
                 && nowMs - writtenMs(segment, nowMs) > localMs
-                && (idleMs == 0
-                    || !segment.equals(state.segments.active())
-                    || nowMs - state.dir.lastModifiedMs(segment.name()) > idleMs),
+                && (idleMs == 0 || nowMs - state.dir.lastModifiedMs(segment.name()) > idleMs),
         // With 0 the active segment would always be due, and each append would become an object.
         localBytes == 0 ? 1 : localBytes,
         maxOffset);

@@ -46,6 +46,6 @@ public final class EarlierProducers {
     FlushTask sync = follower.log().syncs().flush();
     Reply<Boolean> reply = Reply.of(sync::succeed, sync::fail, follower::endAdoptingMark);
     sync.submit(() -> follower.context().background().run(PartitionReplica.SYNCS, sync, reply));
-    follower.beginAdoptingMark();
+    follower.beginAdoptingMark(); // only now, since a failure to submit must not suspend it
   }
 }

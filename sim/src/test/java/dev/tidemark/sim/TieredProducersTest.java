@@ -3,6 +3,9 @@ package dev.tidemark.sim;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.replica.FollowerStep;
+import dev.tidemark.replica.PartitionFollower;
+import dev.tidemark.virtual.SeededRandomness;
 import java.io.IOException;
 import java.util.List;
 import org.apache.kafka.common.compress.Compression;
@@ -50,6 +53,42 @@ class TieredProducersTest extends TieredFixture {
   void afterAMove(int localRecords) throws IOException {
     uploadBatch(1, 0);
     writeNow(0, localRecords);
+
+    moveAndRetry();
+  }
+
+  @Test
+  void afterItIsKilledBeforeItsNextCheckpoint() throws IOException {
+    uploadBatch(1, 0);
+    cluster.reassign(T, List.of(2));
+    cluster.await(() -> cluster.leads(2, T));
+
+    cluster.broker(2).kill();
+    cluster.broker(2).start();
+    cluster.runForMs(15_000);
+
+    moveAndRetry();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 5, 10})
+  void afterItMovesToAnotherLogDirectoryWhileItAsks(int leaderPauseMs) throws IOException {
+    uploadBatch(1, 0);
+    cluster.addLogDirectory(2, new SeededRandomness(1));
+    cluster.await(() -> cluster.isUnfenced(2));
+    writeNow(0, 3);
+    cluster.reassign(T, List.of(1, 2));
+    cluster.await(
+        () ->
+            cluster.role(2, T) instanceof PartitionFollower follower
+                && follower.step() == FollowerStep.FETCH_PRODUCERS);
+
+    cluster.broker(1).machine().freeze();
+    boolean isInOther = cluster.broker(2).logDirOf("t-0").path().contains("other");
+    cluster.move(2, T, isInOther ? "/data" : "/other");
+    cluster.runForMs(leaderPauseMs);
+    cluster.broker(1).machine().wake();
+    cluster.runForMs(15_000);
 
     moveAndRetry();
   }

@@ -277,13 +277,22 @@ class TieredTopicsTest extends TieredFixture {
     assertThat(localStart(cluster)).isEqualTo(2);
   }
 
-  @Test
-  void recordsWithOldTimestampsMakeNoTinyObjects() throws IOException {
+  @ParameterizedTest
+  @ValueSource(longs = {0, 360_000})
+  void recordsWithOldTimestampsMakeNoTinyObjects(long stepMs) throws IOException {
     cluster = new ClusterDriver(1, 3, Map.of(RemoteKeys.URL, "s3://history"));
-    cluster.create(T, ALL, "remote.storage.enable", "true", "local.retention.ms", "21600000");
+    cluster.create(
+        T,
+        ALL,
+        "remote.storage.enable",
+        "true",
+        "local.retention.ms",
+        "21600000",
+        "segment.ms",
+        "3600000");
 
     for (int i = 0; i < 120; i++) {
-      var record = new SimpleRecord(wallMs() - 86_400_000, new byte[100]);
+      var record = new SimpleRecord(wallMs() - 86_400_000 + i * stepMs, new byte[100]);
       cluster.produceAll(1, T, MemoryRecords.withRecords(Compression.NONE, record));
       cluster.runForMs(1_000);
     }

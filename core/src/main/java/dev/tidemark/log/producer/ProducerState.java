@@ -95,7 +95,7 @@ public final class ProducerState {
 
   /**
    * The sequences of the batches below {@code offset}, for at most {@code max} producers that wrote
-   * last. Applying the later batches to the result gives this state's sequences.
+   * last. Applying the later batches to the result gives this state's cached batches.
    */
   public ProducerState below(long offset, int max) {
     ProducerState earlier = new ProducerState(log);

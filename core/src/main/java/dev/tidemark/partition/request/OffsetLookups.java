@@ -220,7 +220,9 @@ final class OffsetLookups {
         && PrivateField.EARLIER_PRODUCERS.isIn(requested)) {
       ListOffsetsPartitionResponse response = listOffset(query);
       long offset = PrivateField.EARLIER_PRODUCERS.longIn(requested, 0);
-      PrivateField.EARLIER_PRODUCERS.put(response, EarlierProducers.snapshotOf(leader, offset));
+      if (response.errorCode() == Errors.NONE.code()) {
+        PrivateField.EARLIER_PRODUCERS.put(response, EarlierProducers.snapshotOf(leader, offset));
+      }
       done.accept(response);
     } else if (leader == null || !isReadPoint(query)) {
       done.accept(listOffset(query));
