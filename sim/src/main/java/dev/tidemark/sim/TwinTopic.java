@@ -70,6 +70,7 @@ final class TwinTopic {
   private final Map<Integer, TransactionRequests> producers = new TreeMap<>();
   private final Set<Integer> open = new TreeSet<>();
   private TransactionRequests.@Nullable Call lastIdempotent;
+  private long idempotentEndOffset;
   private int nextSequence;
 
   TwinTopic(SimulatedCluster cluster, String name) {
@@ -155,6 +156,7 @@ final class TwinTopic {
     lastIdempotent = new TransactionRequests.Call(9, Requests.produce(name, 0, -1, batch));
     ApiMessage unused = call(this::leader, lastIdempotent);
     readNewBatches();
+    idempotentEndOffset = endOffset();
   }
 
   /** As a producer does whose acknowledgement was lost. */
@@ -302,6 +304,9 @@ final class TwinTopic {
   }
 
   void deleteBelow(long offset) {
+    if (offset >= idempotentEndOffset) {
+      lastIdempotent = null; // no new replica need know a deleted batch, tiered or not
+    }
     var request = AdminRequests.deleteRecords(name, 0, offset).setTimeoutMs(2_000);
     Function<DeleteRecordsResponseData, DeleteRecordsPartitionResult> first =
         response -> response.topics().iterator().next().partitions().iterator().next();
