@@ -360,12 +360,12 @@ public final class PartitionLog implements AutoCloseable {
   /** Gives an empty log the producers of earlier records. The next flush makes them durable. */
   public void restoreProducers(List<ProducerWindow> windows) throws IOException {
     activity.touch();
-    Void unused =
+    boolean unused =
         status.change(
             "storing the producers",
             () -> {
               state.restoreProducers(windows);
-              return null;
+              return true;
             });
   }
 
