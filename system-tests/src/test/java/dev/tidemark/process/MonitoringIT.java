@@ -93,9 +93,10 @@ class MonitoringIT {
               .replace("$topic", ".*")
               .replace("$__rate_interval", "1m"));
     }
-    // This cluster has no link and no backup; LinkMetricsTest and BackupAgeTest check those names.
+    // This cluster has no link, backup or bucket. LinkMetricsTest, BackupAgeTest and
+    // TieredStorageIT check those names.
     Matcher metric =
-        Pattern.compile("(kafka|tidemark)_(?!finding_rank|link_|backup_)\\w+")
+        Pattern.compile("(kafka|tidemark)_(?!finding_rank|link_|backup_|remote_)\\w+")
             .matcher(Files.readString(Prometheus.DEPLOY.resolve("rules.yml")));
     while (metric.find()) {
       prometheus.await(metric.group());

@@ -140,6 +140,8 @@ class TieredStorageIT {
             "kafka_server_brokertopicmetrics_remotelogsizebytes{topic=\"shown\"}",
             "kafka_server_brokertopicmetrics_remotecopylagbytes{topic=\"shown\"}",
             "tidemark_remote_store_state{state=\"ok\"} 1.0",
+            "tidemark_remote_upload_overdue_seconds{topic=\"shown\"}",
+            "tidemark_remote_unreadable{partition=\"0\",topic=\"shown\"} 0.0",
             "tidemark_remote_requests_total{kind=\"PUT\"}");
   }
 
