@@ -41,9 +41,11 @@ public final class LeaderRouting {
   /**
    * If the client should ask another broker, closes the connection after the response to its
    * request for leaders, and returns true.
+   *
+   * @param mayLackLeader false if the client's repeated requests have another reason
    */
-  public boolean sendElsewhere(Request request) {
-    if (!isStuck(request) && !refusals.isCutOff()) {
+  public boolean sendElsewhere(Request request, boolean mayLackLeader) {
+    if (!(isStuck(request) && mayLackLeader) && !refusals.isCutOff()) {
       return false;
     }
     Probe.CLIENT_SENT_ELSEWHERE.reached();

@@ -272,6 +272,21 @@ class NetworkCutTest {
     }
   }
 
+  @Test
+  void aClientThatWaitsForANewTopicKeepsTheLeaderThatServesIt() throws IOException {
+    watched = WatchedCluster.withOneVoter(1);
+    cluster = watched.cluster;
+    create("pair", List.of(1, 2));
+    cluster.node(4).kill();
+    RoutingClient served = new RoutingClient(cluster, "pair", Work.PRODUCE, 20);
+
+    for (int second = 0; second < 30; second++) {
+      watched.runForMs(1_000);
+      assertThat(leadersOf(cluster.metadata(1, "pair", "new"), "pair")).containsExactly(1);
+    }
+    assertThat(served.successes()).isPositive();
+  }
+
   private static List<Integer> leadersOf(MetadataResponseData response, String topic) {
     return response.topics().find(topic).partitions().stream().map(one -> one.leaderId()).toList();
   }

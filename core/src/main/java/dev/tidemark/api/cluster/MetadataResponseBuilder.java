@@ -10,6 +10,7 @@ import dev.tidemark.protocol.request.KeyedCollections;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
@@ -84,7 +85,7 @@ final class MetadataResponseBuilder {
     if (!wantsRecordedLeaders
         && response.brokers().size() > 1
         && response.topics().stream().anyMatch(topic -> !topic.partitions().isEmpty())
-        && routing.sendElsewhere(request)) {
+        && routing.sendElsewhere(request, !lacksOnlyATopic(response))) {
       response.brokers().removeIf(broker -> broker.nodeId() == nodes.nodeId());
       if (response.controllerId() == nodes.nodeId()) {
         response.setControllerId(response.brokers().iterator().next().nodeId());
@@ -95,6 +96,20 @@ final class MetadataResponseBuilder {
           .forEach(one -> one.setErrorCode(Errors.LEADER_NOT_AVAILABLE.code()).setLeaderId(-1));
     }
     return response;
+  }
+
+  /** Such a client asks every second although it has all its leaders, and this broker is one. */
+  private boolean lacksOnlyATopic(MetadataResponseData response) {
+    short unknown = Errors.UNKNOWN_TOPIC_OR_PARTITION.code();
+    if (response.topics().stream().noneMatch(topic -> topic.errorCode() == unknown)) {
+      return false;
+    }
+    Set<Integer> leaders =
+        response.topics().stream()
+            .flatMap(topic -> topic.partitions().stream())
+            .map(MetadataResponsePartition::leaderId)
+            .collect(Collectors.toSet());
+    return leaders.contains(nodes.nodeId()) && !leaders.contains(-1);
   }
 
   private MetadataResponseTopic lookUp(MetadataRequestTopic requested) {

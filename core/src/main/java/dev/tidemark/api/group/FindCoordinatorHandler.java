@@ -132,7 +132,7 @@ public final class FindCoordinatorHandler implements RequestHandler {
           .setPort(found.port());
     }
     if (nodes.image().cluster().brokers().size() > 1) {
-      routing.sendElsewhere(request);
+      routing.sendElsewhere(request, true);
     }
     request.respond(response);
   }
