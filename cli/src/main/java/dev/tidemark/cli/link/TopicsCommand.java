@@ -2,6 +2,7 @@ package dev.tidemark.cli.link;
 
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.DurationConverter;
+import dev.tidemark.cli.common.RetryTimer;
 import dev.tidemark.cli.common.TextTable;
 import dev.tidemark.link.OffsetSync;
 import dev.tidemark.server.diagnosis.Phrases;
@@ -24,6 +25,11 @@ import picocli.CommandLine.Parameters;
 
 /** A command that acts on a link's topics in both clusters. */
 abstract class TopicsCommand extends ChangeCommand {
+  /** Several of a consumer's default heartbeat intervals, at which it learns of a rebalance. */
+  private static final long REBALANCE_TIMEOUT_MS = 15_000;
+
+  private static final long REBALANCE_POLL_MS = 250;
+
   @Parameters(
       index = "1..*",
       paramLabel = "TOPIC",
@@ -65,7 +71,7 @@ abstract class TopicsCommand extends ChangeCommand {
         site.offsets()
             .read(site.offsets().groups(pattern), Set.copyOf(Site.namesOf(topics)), false);
     if (!allowsActive) {
-      GroupMembers members = site.offsets().members(GroupOffsets.groupsOf(offsets));
+      GroupMembers members = membersAfterRebalances(site.offsets(), GroupOffsets.groupsOf(offsets));
       Set<String> active = GroupOffsets.groupsOf(GroupOffsets.filter(offsets, members::mayRead));
       if (!active.isEmpty()) {
         throw CommandException.failed(
@@ -77,11 +83,27 @@ abstract class TopicsCommand extends ChangeCommand {
     return offsets;
   }
 
+  /**
+   * A user who has just stopped or started some members has caused a rebalance, during which a
+   * group counts as reading all topics.
+   */
+  private static GroupMembers membersAfterRebalances(GroupOffsets cluster, Set<String> groups)
+      throws IOException, InterruptedException {
+    RetryTimer timer = new RetryTimer(true);
+    GroupMembers members = cluster.members(groups);
+    while (!members.rebalancing().isEmpty() && timer.elapsedMs() < REBALANCE_TIMEOUT_MS) {
+      String names = Phrases.firstAndCount(List.copyOf(members.rebalancing()));
+      timer.pause("the group %s is rebalancing".formatted(names), REBALANCE_POLL_MS);
+      members = cluster.members(groups);
+    }
+    return members;
+  }
+
   /** Commits offsets here, except in topics that a group's members read. Returns those groups. */
   static Set<String> commitUnlessRead(
       OffsetSites sites, Map<OffsetSync.Key, OffsetAndMetadata> offsets)
       throws IOException, InterruptedException {
-    GroupMembers members = sites.local().members(GroupOffsets.groupsOf(offsets));
+    GroupMembers members = membersAfterRebalances(sites.local(), GroupOffsets.groupsOf(offsets));
     GroupOffsets.requireNone(
         sites.commit(GroupOffsets.filter(offsets, key -> !members.mayRead(key)), members));
     return GroupOffsets.groupsOf(GroupOffsets.filter(offsets, members::mayRead));

@@ -22,6 +22,8 @@ public final class GroupMembers {
   /** Without the groups whose assignment is changing or unknown. */
   private final Map<String, Set<String>> assignedTopics = new HashMap<>();
 
+  private final Set<String> rebalancing = new TreeSet<>();
+
   private GroupMembers() {}
 
   static GroupMembers describe(AdminPool clients, String side, Set<String> groups)
@@ -68,7 +70,14 @@ public final class GroupMembers {
               .flatMap(member -> member.assignment().topicPartitions().stream())
               .map(TopicPartition::topic)
               .collect(Collectors.toSet()));
+    } else {
+      rebalancing.add(group.groupId());
     }
+  }
+
+  /** The groups with members whose assignment is changing. */
+  public Set<String> rebalancing() {
+    return rebalancing;
   }
 
   public boolean hasMembers(String group) {
