@@ -44,8 +44,8 @@ public final class EarlierProducers {
     }
     follower.log().restoreProducers(windows);
     FlushTask sync = follower.log().syncs().flush();
-    Reply<Boolean> reply = Reply.of(sync::succeed, sync::fail, follower::endAdoptingMark);
+    Reply<Boolean> reply = Reply.of(sync::succeed, sync::fail, follower::endStateWrite);
     sync.submit(() -> follower.context().background().run(PartitionReplica.SYNCS, sync, reply));
-    follower.beginAdoptingMark(); // only now, since a failure to submit must not suspend it
+    follower.beginStateWrite(); // only now, since a failure to submit must not suspend it
   }
 }

@@ -109,7 +109,7 @@ record FollowerCompaction(PartitionFollower follower, FollowerTruncation truncat
         && follower.log().logEndOffset() >= Math.max(old.compactedBelow(), mark.compactedBelow())) {
       return null;
     }
-    follower.beginAdoptingMark();
+    follower.beginStateWrite();
     commit();
     return follower.step();
   }
@@ -159,7 +159,7 @@ record FollowerCompaction(PartitionFollower follower, FollowerTruncation truncat
               return manifest;
             },
             Reply.of(
-                written -> follower.context().timers().schedule(0, follower::endAdoptingMark),
+                written -> follower.context().timers().schedule(0, follower::endStateWrite),
                 failure -> {
                   LOG.error(
                       "[Partition {}] Cannot copy, because writing the manifest failed: {}",

@@ -74,7 +74,7 @@ public final class PartitionFollower extends PartitionReplica {
   private @Nullable SeenLeader lastNamedLeader;
   private State state;
   private FetchHold hold = FetchHold.NONE;
-  private boolean isAdoptingMark;
+  private boolean isWritingState;
   private boolean hasAskedForProducers;
   private boolean hasWriteFailed;
   private boolean lacksSpaceToTruncate;
@@ -283,7 +283,7 @@ public final class PartitionFollower extends PartitionReplica {
   }
 
   private boolean isWriting() {
-    return truncation.isWriting() || isAdoptingMark;
+    return truncation.isWriting() || isWritingState;
   }
 
   public FetchHold hold() {
@@ -433,8 +433,8 @@ public final class PartitionFollower extends PartitionReplica {
   }
 
   /** Suspends fetching while the manifest or the {@link EarlierProducers} are written. */
-  void beginAdoptingMark() {
-    isAdoptingMark = true;
+  void beginStateWrite() {
+    isWritingState = true;
     hasWriteFailed = false;
   }
 
@@ -444,8 +444,8 @@ public final class PartitionFollower extends PartitionReplica {
     stepListener.run();
   }
 
-  void endAdoptingMark() {
-    isAdoptingMark = false;
+  void endStateWrite() {
+    isWritingState = false;
     stepListener.run();
   }
 

@@ -102,8 +102,12 @@ public final class PartitionLeader extends PartitionReplica {
   }
 
   /** Created on demand, because it is stateless and an idle partition should use little heap. */
-  private FollowerReads reads() {
+  FollowerReads reads() {
     return new FollowerReads(this, isrState);
+  }
+
+  private FollowerUpdates updates() {
+    return new FollowerUpdates(this, isrState, logStart, observers, loss);
   }
 
   private void startEpoch(CommittedPartition committed) {
@@ -246,6 +250,12 @@ public final class PartitionLeader extends PartitionReplica {
   /** True if this leader epoch replaced an earlier one within the last {@code ms}. */
   public boolean isEpochYoungerThan(long ms) {
     return leaderEpoch() > 0 && context().clock().monotonicMs() - meters.epochStartMs() < ms;
+  }
+
+  void checkDrain() {
+    if (drain != null) {
+      drain.check();
+    }
   }
 
   // --- appending ---
@@ -479,9 +489,7 @@ public final class PartitionLeader extends PartitionReplica {
     isrState.stop();
     failWaiting(Errors.NOT_LEADER_OR_FOLLOWER);
     observers.onLeadershipChanged(this);
-    if (drain != null) {
-      drain.check();
-    }
+    checkDrain();
   }
 
   public CutHold cutHold() {
@@ -494,7 +502,7 @@ public final class PartitionLeader extends PartitionReplica {
     }
   }
 
-  private void advanceHighWatermark() {
+  void advanceHighWatermark() {
     if (cutHold().defersCommitOf(this)) {
       return;
     }
@@ -577,32 +585,7 @@ public final class PartitionLeader extends PartitionReplica {
    * diverges does not count as progress (KAFKA-13141).
    */
   public void recordFetch(FollowerFetch fetch) {
-    ReplicaProgress follower = isrState.progressOf(fetch.replicaId());
-    if (follower == null || reads().validate(fetch) != Errors.NONE) {
-      return;
-    }
-    try {
-      log()
-          .status()
-          .guard(
-              "a follower's Fetch",
-              () -> {
-                EpochEnd diverging = Divergence.of(this, fetch);
-                if (loss != null) {
-                  loss.onFetch(fetch.replicaId(), fetch.fetchOffset(), diverging);
-                }
-                if (diverging == null && !compaction().mustStartOver(fetch)) {
-                  updateFollower(follower, fetch);
-                } else {
-                  follower.onMismatch();
-                }
-              });
-    } catch (LogOffsetOutOfRangeException e) {
-      follower.onMismatch(); // the read for this request reports the error
-      if (loss != null && fetch.fetchOffset() < log().logStartOffset()) {
-        loss.onFetch(fetch.replicaId(), fetch.fetchOffset(), reads().divergingOutside(fetch));
-      }
-    }
+    updates().recordFetch(fetch);
   }
 
   /**
@@ -620,55 +603,7 @@ public final class PartitionLeader extends PartitionReplica {
    * themselves, since each is sent before the response to the previous one arrives.
    */
   public void onCaughtUp(FollowerFetch fetch, long timeMs) {
-    ReplicaProgress follower = isrState.progressOf(fetch.replicaId());
-    if (follower != null && reads().validate(fetch) == Errors.NONE) {
-      follower.onCaughtUpAsOf(timeMs);
-      maybeHoldFor(follower);
-    }
-  }
-
-  private void maybeHoldFor(ReplicaProgress follower) {
-    if (!follower.isInMaximalIsr()) {
-      isrState.maybeHoldFor(
-          follower,
-          log().logEndOffset(),
-          context().clock().monotonicMs(),
-          () -> {
-            if (!isStopped()) {
-              advanceHighWatermark();
-            }
-          });
-    }
-  }
-
-  private void updateFollower(ReplicaProgress follower, FollowerFetch fetch) {
-    long nowMs = context().clock().monotonicMs();
-    long end = log().logEndOffset();
-    context().contacts().recordFetch(fetch.replicaId(), log().id(), nowMs);
-    long startBefore = follower.logStartOffset();
-    long brokerEpochBefore = follower.brokerEpoch();
-    if (!follower.hasFetched()) {
-      observers.onFirstFetch();
-    }
-    follower.onFetch(fetch, end, nowMs);
-    logStart.onFetch(fetch, nowMs);
-    compaction().onFetch(fetch);
-    if (loss != null) {
-      loss.onLogStart(fetch.replicaId(), fetch.logStartOffset(), nowMs);
-    }
-    if (fetch.logStartOffset() > log().logStartOffset()
-        && (fetch.logStartOffset() != startBefore || fetch.brokerEpoch() != brokerEpochBefore)) {
-      context().repairs().onHigherStart(this, follower.proof());
-    }
-    isrState.maybeExpand(follower, highWatermark(), epochStartOffset, end, nowMs);
-    maybeHoldFor(follower);
-    advanceHighWatermark();
-    if (follower.logStartOffset() != startBefore) {
-      observers.onLowWatermark(this);
-    }
-    if (drain != null) {
-      drain.check();
-    }
+    updates().onCaughtUp(fetch, timeMs);
   }
 
   /** A consumer may be ahead of a mirror or of a running restore, and must not reset. */
