@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -47,16 +48,28 @@ record DeniedPartitions(List<FetchedPartition> others, SortedMap<Integer, Partit
 
   private void check(FetchedPartition next, Permissions caller) {
     PartitionFetch.Key key = next.key();
-    Errors error =
-        key.topic() == null
-            ? caller.checkTopic(READ, key.topicId())
-            : caller.checkTopic(READ, key.topic());
+    Errors error = isTopicPermitted(key) ? Errors.NONE : checkTopic(key, caller);
     if (error == Errors.NONE) {
       others.add(next);
     } else {
       int position = others.size() + errors.size();
       errors.put(position, FetchResponse.partitionResponse(key.partition(), error));
     }
+  }
+
+  /** Spares the ACL lookup for all but the first of a topic's consecutive partitions. */
+  private boolean isTopicPermitted(PartitionFetch.Key key) {
+    if (others.isEmpty()) {
+      return false;
+    }
+    PartitionFetch.Key last = others.get(others.size() - 1).key();
+    return last.topicId().equals(key.topicId()) && Objects.equals(last.topic(), key.topic());
+  }
+
+  private static Errors checkTopic(PartitionFetch.Key key, Permissions caller) {
+    return key.topic() == null
+        ? caller.checkTopic(READ, key.topicId())
+        : caller.checkTopic(READ, key.topic());
   }
 
   boolean areAllDenied() {
