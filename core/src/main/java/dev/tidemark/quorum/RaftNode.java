@@ -4,6 +4,7 @@ import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
+import dev.tidemark.quorum.VoterCopyCheck.VoterProcess;
 import dev.tidemark.shard.Failures;
 import dev.tidemark.shard.ShardCalls;
 import java.io.IOException;
@@ -16,9 +17,11 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidUpdateVersionException;
 import org.apache.kafka.common.feature.SupportedVersionRange;
 import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.UpdateRaftVoterRequestData;
 import org.apache.kafka.common.metrics.MetricConfig;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ListenerName;
@@ -104,6 +107,9 @@ final class RaftNode {
 
     void onLeaderChange(Leadership leadership);
 
+    /** The leader has found that this node is a copy of a running voter. Comes between turns. */
+    void onCopy();
+
     /** A file is damaged or unreadable. The log is still open, and {@link #onFailed} follows. */
     void onUnreadable();
 
@@ -119,6 +125,7 @@ final class RaftNode {
       QuorumNodeConfig config,
       RaftLogStore log,
       LineageGuard lineage,
+      VoterProcess process,
       Shard shard,
       Dialer dialer,
       Listener eventListener) {
@@ -164,22 +171,38 @@ final class RaftNode {
           lineage.signRequest(request);
           if (request instanceof FetchRequestData) {
             stalls.announceIn(request);
+          } else if (request instanceof UpdateRaftVoterRequestData) {
+            process.putIn(request);
           }
         });
     channel.whenLeaderResponds(stalls::onReceived);
     channel.dropResponsesIf(
         one ->
-            lineage.drops(one, this::fail) || standalone.isForeign(one) || shortened.blocks(one));
+            lineage.drops(one, this::fail)
+                || standalone.isForeign(one)
+                || shortened.blocks(one)
+                || reportsCopy(one));
     channel.searchAmong(voters::voters);
     channel.withholdPreVotesWhile(pause::isActive);
     channel.whenLeaderRefuses(this::suspectLeader);
-    channel.locator().recognizeVotersWith(this::storedAddress);
+    channel
+        .locator()
+        .recognizeVotersWith(status -> storedAddress(status.nodeId(), status.directoryId()));
   }
 
-  private Optional<QuorumAddress> storedAddress(ControllerStatus status) {
+  private boolean reportsCopy(ApiMessage response) {
+    boolean isCopy = AddressChangeGuard.reportsCopy(response);
+    if (isCopy) {
+      eventListener.onCopy();
+    }
+    return isCopy;
+  }
+
+  /** Empty unless that node and disk are a voter. */
+  Optional<QuorumAddress> storedAddress(int nodeId, Uuid directoryId) {
     return client
-        .voterNode(status.nodeId(), listenerName)
-        .filter(voter -> SeededRaftClient.isVoter(client, voter.id(), status.directoryId()))
+        .voterNode(nodeId, listenerName)
+        .filter(voter -> SeededRaftClient.isVoter(client, nodeId, directoryId))
         .map(voter -> new QuorumAddress(voter.host(), voter.port()));
   }
 
@@ -539,11 +562,8 @@ final class RaftNode {
   /** The address at which the other voters call this one; empty unless it is one of several. */
   Optional<QuorumAddress> storedAddress() {
     return SeededRaftClient.isOnlyVoter(client)
-            || !SeededRaftClient.isVoter(client, config.nodeId(), config.directoryId())
         ? Optional.empty()
-        : client
-            .voterNode(config.nodeId(), listenerName)
-            .map(node -> new QuorumAddress(node.host(), node.port()));
+        : storedAddress(config.nodeId(), config.directoryId());
   }
 
   void reportAddressWhileMoved() {

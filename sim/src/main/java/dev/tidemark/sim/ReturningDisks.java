@@ -12,6 +12,7 @@ import dev.tidemark.metadata.ReplacedDirectories;
 import dev.tidemark.protocol.AdminErrors;
 import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.quorum.QuorumAddress;
+import dev.tidemark.quorum.QuorumVoter;
 import dev.tidemark.virtual.SeededRandomness;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -94,6 +95,8 @@ final class ReturningDisks {
     }
     if (randomness.chance(33)) {
       twin.advertise(original.host());
+    } else if (randomness.chance(50) && !original.leadsQuorum()) { // only the leader can tell
+      cluster.network.cut(twin.host(), original.host());
     }
     driver.write(1, "orders", "missed");
     long epoch = registration().epoch();
@@ -102,6 +105,9 @@ final class ReturningDisks {
     maybeFailOver();
     awaitExits(1);
     requireEqual("the original's broker epoch", registration().epoch(), epoch);
+    require(
+        "no voter at the clone's address",
+        driver.stored(1).voters().stream().noneMatch(voter -> isAt(voter, twin)));
 
     stop(original);
     cluster.scheduler.runForMs(SETTLE_MS);
@@ -244,6 +250,10 @@ final class ReturningDisks {
     Admission admission =
         Admission.decode((BrokerRegistrationResponseData) requireNonNull(sent.response()));
     requireEqual(admission.text(), admission.error(), Errors.NONE);
+  }
+
+  private static boolean isAt(QuorumVoter voter, ClusterNode node) {
+    return voter.address() != null && voter.address().host().equals(node.host());
   }
 
   private void maybeFailOver() {

@@ -245,7 +245,7 @@ public enum PrivateField {
       10_141,
       Release.FOURTH,
       "FetchRequest FetchResponse",
-      "request: empty, or a random int64; response: int32 node id, uuid directory id, int8 is leader, int32 last epoch, int64 end offset",
+      "request: empty; response: int32 node id, uuid directory id, int8 is leader, int32 last epoch, int64 end offset",
       "On the controller listener: the state of a controller's metadata log, for `quorum recover`."),
   MOVED_VOTERS(
       10_161,
@@ -259,6 +259,12 @@ public enum PrivateField {
       "FetchRequest FetchResponse",
       "int64 milliseconds",
       "On the controller listener: the fetch timeout that the sender's stalls need. Absent if it has had none."),
+  VOTER_PROCESS(
+      10_163,
+      Release.FIFTH,
+      "UpdateRaftVoterRequest FetchResponse",
+      "int64",
+      "A random id of the sender's process, which tells a voter from its copy. A response has it with `CONTROLLER_STATUS`. The leader rejects a copy's request with DUPLICATE_VOTER."),
 
   // --- transactions ---
   MARKER_BROKER_ID(

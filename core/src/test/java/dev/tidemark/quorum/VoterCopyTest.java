@@ -1,0 +1,102 @@
+package dev.tidemark.quorum;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.tidemark.virtual.SimNode;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A second process with a follower's disk, at an address of its own. */
+class VoterCopyTest {
+  private final List<String> exits = new ArrayList<>();
+  private QuorumCluster cluster;
+  private QuorumMember leader;
+  private QuorumMember original;
+  private QuorumMember copy;
+
+  @BeforeEach
+  void copyAFollower() throws IOException {
+    cluster = new QuorumCluster(1, 3, 0);
+    cluster.startAll();
+    leader = cluster.awaitActive();
+    assertThat(cluster.append(leader, "a", 5_000)).isTrue();
+    cluster.scheduler.runForMs(3_000);
+    original = cluster.member(leader.id() % 3 + 1);
+    List<QuorumAddress> listed = storedAddresses();
+    var config =
+        new QuorumNodeConfig(
+            original.id(),
+            QuorumMember.directoryId(original.id()),
+            QuorumCluster.CLUSTER,
+            QuorumMember.LISTENER,
+            new QuorumAddress("copy", QuorumMember.PORT),
+            listed,
+            true,
+            QuorumTimeouts.DEFAULTS,
+            SnapshotConfig.DEFAULTS,
+            List.of(),
+            Map.of(),
+            new ListedControllers(listed, List.of()));
+    var machine = new SimNode("copy", cluster.network, 1, 1_700_000_000_000L, 0);
+    machine.disk().copyFrom(original.machine().disk());
+    copy = new QuorumMember(machine, cluster.network, config, cluster.truth);
+  }
+
+  private List<QuorumAddress> storedAddresses() {
+    return leader.log().voters().stream().map(QuorumVoter::address).toList();
+  }
+
+  private void start(QuorumMember member) {
+    member.start();
+    member.run(
+        () -> {
+          member.log().onFatalError(reason -> exits.add(member.host()));
+          member.log().checkForCopy();
+        });
+  }
+
+  private boolean storesTheCopy() {
+    return storedAddresses().stream().anyMatch(address -> address.host().equals("copy"));
+  }
+
+  private void assertOnlyTheCopyExits() {
+    cluster.scheduler.runUntil(() -> storesTheCopy() || !exits.isEmpty(), 10_000);
+    assertThat(storesTheCopy()).isFalse();
+    assertThat(exits).containsOnly("copy");
+  }
+
+  @Test
+  void aCopyThatCannotReachTheOriginalExits() {
+    cluster.network.cut("copy", original.host());
+    start(copy);
+
+    assertOnlyTheCopyExits();
+  }
+
+  @Test
+  void aCopyDoesNotTakeTheAddressOfAnOriginalThatPauses() {
+    original.machine().freeze();
+    start(copy);
+    assertThat(cluster.scheduler.runUntil(this::storesTheCopy, 6_000)).isFalse();
+    original.machine().wake();
+
+    assertOnlyTheCopyExits();
+  }
+
+  @Test
+  void theDiskOfAStoppedVoterMovesAndMayReturn() {
+    original.kill();
+    start(copy);
+    assertThat(cluster.scheduler.runUntil(this::storesTheCopy, 5_000)).isTrue();
+
+    copy.kill();
+    original.machine().disk().copyFrom(copy.machine().disk());
+    start(original);
+    assertThat(cluster.scheduler.runUntil(() -> !storesTheCopy(), 5_000)).isTrue();
+    assertThat(exits).isEmpty();
+  }
+}
