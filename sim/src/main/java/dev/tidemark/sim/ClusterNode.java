@@ -160,6 +160,12 @@ public final class ClusterNode {
     advertisedHost = host;
   }
 
+  /** Makes later starts run without the broker, whose registration would reveal a copy first. */
+  void startOnlyController() {
+    properties.put("process.roles", "controller");
+    properties.put("listeners", "CONTROLLER://" + host() + ":" + CONTROLLER_PORT);
+  }
+
   private String controllerProtocol() {
     return properties.getOrDefault("listener.security.protocol.map", "").contains("CONTROLLER:SSL")
         ? "SSL"
