@@ -14,7 +14,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -78,7 +77,7 @@ final class RaftChannel implements NetworkChannel {
   private @Nullable LeaderSearch bootstrapPoll;
   private Runnable onLeaderRefused = () -> {};
   private BiConsumer<Integer, ApiMessage> onFetched = (leaderId, response) -> {};
-  private BooleanSupplier withholdsPreVotes = () -> false;
+  private Predicate<ApiMessage> isWithheld = request -> false;
   private int refusedEpoch = -1;
   private int correlationId;
   private long futileRequests;
@@ -129,9 +128,9 @@ final class RaftChannel implements NetworkChannel {
     onFetched = action;
   }
 
-  /** Reports pre-vote requests to Raft as failed while the condition holds. Raft retries them. */
-  void withholdPreVotesWhile(BooleanSupplier condition) {
-    withholdsPreVotes = condition;
+  /** Reports matching requests to Raft as failed, without sending them. Raft retries them. */
+  void withholdRequestsIf(Predicate<ApiMessage> condition) {
+    isWithheld = condition;
   }
 
   private long requestTimeoutMs() {
@@ -174,7 +173,7 @@ final class RaftChannel implements NetworkChannel {
       RaftRequest.Outbound request, CompletableFuture<RaftResponse.Inbound> future) {
     cancelSearch();
     Call call = new Call(request, future);
-    if (RaftApis.isPreVote(request.data()) && withholdsPreVotes.getAsBoolean()) {
+    if (isWithheld.test(request.data())) {
       call.onFailed(PeerConnection.Failure.UNREACHABLE);
       return;
     }

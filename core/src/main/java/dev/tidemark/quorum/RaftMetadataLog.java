@@ -5,13 +5,13 @@ import dev.tidemark.env.Directory;
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.common.CorruptLogException;
-import dev.tidemark.quorum.VoterCopyCheck.VoterProcess;
 import dev.tidemark.shard.BugReports;
 import dev.tidemark.shard.Failures;
 import dev.tidemark.shard.ShardCalls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
@@ -19,7 +19,6 @@ import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.errors.RecordBatchTooLargeException;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData.Listener;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
-import org.apache.kafka.common.message.UpdateRaftVoterRequestData;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -56,8 +55,6 @@ public final class RaftMetadataLog implements MetadataLog {
   /** Opening reads the whole log, so a failing disk is retried at most this often. */
   private static final long REOPEN_BACKOFF_MS = 1000;
 
-  private static final long COPY_CHECK_TIMEOUT_MS = 10_000;
-
   private final QuorumNodeConfig config;
   private final Shard shard;
   private final Dialer dialer;
@@ -65,9 +62,7 @@ public final class RaftMetadataLog implements MetadataLog {
   private final DamageAdvice advice;
   private final PendingAppends pending = new PendingAppends();
   private final SnapshotTrigger snapshotTrigger;
-  private final VoterProcess process;
   private final VoterCopyCheck copyCheck;
-  private final AddressChangeGuard addressChanges;
   private BiPredicate<Integer, Uuid> isHidden = (nodeId, directoryId) -> false;
   private LineageGuard lineage;
   private @Nullable Listener listener;
@@ -96,10 +91,7 @@ public final class RaftMetadataLog implements MetadataLog {
     var role = config.canVote() ? DamageAdvice.Role.CONTROLLER : DamageAdvice.Role.OBSERVER;
     this.advice = new DamageAdvice(config.nodeId(), role, dir.path());
     this.lineage = new LineageGuard(Lineage.ORIGINAL, config.clusterId());
-    long processId = shard.randomness().fork("voter-copy").nextLong();
-    this.process = new VoterProcess(config.nodeId(), config.directoryId(), processId);
-    this.copyCheck = new VoterCopyCheck(config, shard, dialer);
-    this.addressChanges = new AddressChangeGuard(copyCheck, config.listenerName());
+    this.copyCheck = new VoterCopyCheck(config, shard, dialer, new CheckedVoters());
     this.snapshotTrigger = new SnapshotTrigger(config.snapshots(), shard.clock());
   }
 
@@ -122,8 +114,8 @@ public final class RaftMetadataLog implements MetadataLog {
     QuorumNodeConfig effective =
         lineage.own().isRecovered() ? config.withoutStaticVoters() : config;
     RaftLogStore log = RaftLogStore.open(dir, known, advice, shard.clock());
-    RaftNode started =
-        new RaftNode(effective, log, lineage, process, shard, dialer, new NodeListener());
+    RaftNode started = new RaftNode(effective, log, lineage, shard, dialer, new NodeListener());
+    started.updateVoterOnlyIf(copyCheck::mayUpdateVoter);
     node = started;
     Failures.runOrUndo(
         () -> started.start(dir, advice),
@@ -160,19 +152,34 @@ public final class RaftMetadataLog implements MetadataLog {
 
   /** Stops this node for good if it is a copy of a running voter. Call once it is listening. */
   public void checkForCopy() {
-    if (node != null && config.canVote()) {
-      node.storedAddress()
-          .ifPresent(
-              at -> copyCheck.start(process, at, COPY_CHECK_TIMEOUT_MS, this::onCopyChecked));
+    if (config.canVote()) {
+      copyCheck.start();
     }
   }
 
-  private void onCopyChecked(boolean isCopy) {
-    if (isCopy) {
+  private final class CheckedVoters implements VoterCopyCheck.Voters {
+    @Override
+    public Optional<QuorumAddress> storedAddress(int nodeId, Uuid directoryId) {
+      return node == null ? Optional.empty() : node.addressAmongSeveral(nodeId, directoryId);
+    }
+
+    @Override
+    public List<QuorumAddress> knownAddresses() {
+      return node == null ? List.of() : node.knownAddresses();
+    }
+
+    @Override
+    public void onCopy() {
+      copyCheck.close();
       excludeAsCopy();
-    } else if (node != null) {
-      // Only now, since a copy that reported its address would draw the original's requests.
-      node.reportAddressWhileMoved();
+    }
+
+    /** Only now, since a copy that reported its address would draw the original's requests. */
+    @Override
+    public void onNoOriginal() {
+      if (node != null) {
+        node.reportAddressWhileMoved();
+      }
     }
   }
 
@@ -234,45 +241,21 @@ public final class RaftMetadataLog implements MetadataLog {
     if (current == null) {
       onResponse.accept(RaftApis.errorResponse(request, Errors.BROKER_NOT_AVAILABLE));
     } else if (ControllerStatus.isRequested(request, config.clusterId())) {
-      ApiMessage status = current.respondWithStatus(request, lineage.own());
-      process.putIn(status);
-      onResponse.accept(status);
+      copyCheck.respond(request, current.respondWithStatus(request, lineage.own()), onResponse);
     } else if (lineage.rejects(request)) {
       ApiMessage rejection = RaftApis.errorResponse(request, Errors.INCONSISTENT_CLUSTER_ID);
       onResponse.accept(lineage.signResponse(request, version, rejection));
     } else if (!current.requestChecks().isValid(request)) {
       onResponse.accept(RaftApis.errorResponse(request, Errors.INVALID_REQUEST));
     } else {
-      Consumer<ApiMessage> respond =
+      current.handle(
+          listener,
+          version,
+          request,
           response ->
               onResponse.accept(
-                  lineage.signResponse(request, version, withoutHiddenObservers(response)));
-      Errors error = checkAddressChange(current, listener, version, request);
-      if (error == Errors.NONE) {
-        current.handle(listener, version, request, respond);
-      } else {
-        respond.accept(RaftApis.errorResponse(request, error));
-      }
+                  lineage.signResponse(request, version, withoutHiddenObservers(response))));
     }
-  }
-
-  private Errors checkAddressChange(
-      RaftNode current, ListenerName listener, short version, ApiMessage request) {
-    if (!(request instanceof UpdateRaftVoterRequestData update)
-        || !config.clusterId().equals(update.clusterId())
-        || !current.leaderAndEpoch().isLeader(config.nodeId())) {
-      return Errors.NONE;
-    }
-    Runnable submit =
-        () -> {
-          if (current.equals(node)) {
-            current.handle(listener, version, request, unused -> {});
-          }
-        };
-    return current
-        .storedAddress(update.voterId(), update.voterDirectoryId())
-        .map(stored -> addressChanges.check(update, stored, submit))
-        .orElse(Errors.NONE);
   }
 
   @Override
@@ -368,11 +351,6 @@ public final class RaftMetadataLog implements MetadataLog {
    * Forwards the node's events, skipping batches that were delivered before the log was reopened.
    */
   private final class NodeListener implements RaftNode.Listener {
-    @Override
-    public void onCopy() {
-      excludeAsCopy();
-    }
-
     @Override
     public void onBatch(MetadataBatch batch, int sizeInBytes) {
       if (advanceIfNew(batch.lastOffset(), batch.epoch(), batch.appendTimeMs())) {
@@ -586,6 +564,7 @@ public final class RaftMetadataLog implements MetadataLog {
   @Override
   public void close() throws IOException {
     closed = true;
+    copyCheck.close();
     RaftNode current = node;
     node = null;
     if (current != null) {

@@ -4,7 +4,6 @@ import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
-import dev.tidemark.quorum.VoterCopyCheck.VoterProcess;
 import dev.tidemark.shard.Failures;
 import dev.tidemark.shard.ShardCalls;
 import java.io.IOException;
@@ -16,12 +15,13 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidUpdateVersionException;
 import org.apache.kafka.common.feature.SupportedVersionRange;
 import org.apache.kafka.common.message.FetchRequestData;
-import org.apache.kafka.common.message.UpdateRaftVoterRequestData;
 import org.apache.kafka.common.metrics.MetricConfig;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ListenerName;
@@ -89,6 +89,7 @@ final class RaftNode {
   private @Nullable SyncProbe syncProbe;
   private Timers.@Nullable Timer timer;
   private @Nullable RuntimeException listenerFailure;
+  private BooleanSupplier mayUpdateVoter = () -> true;
   private long requests;
   private int idlePolls;
   private boolean inTurn;
@@ -107,9 +108,6 @@ final class RaftNode {
 
     void onLeaderChange(Leadership leadership);
 
-    /** The leader has found that this node is a copy of a running voter. Comes between turns. */
-    void onCopy();
-
     /** A file is damaged or unreadable. The log is still open, and {@link #onFailed} follows. */
     void onUnreadable();
 
@@ -125,7 +123,6 @@ final class RaftNode {
       QuorumNodeConfig config,
       RaftLogStore log,
       LineageGuard lineage,
-      VoterProcess process,
       Shard shard,
       Dialer dialer,
       Listener eventListener) {
@@ -171,35 +168,31 @@ final class RaftNode {
           lineage.signRequest(request);
           if (request instanceof FetchRequestData) {
             stalls.announceIn(request);
-          } else if (request instanceof UpdateRaftVoterRequestData) {
-            process.putIn(request);
           }
         });
     channel.whenLeaderResponds(stalls::onReceived);
     channel.dropResponsesIf(
         one ->
-            lineage.drops(one, this::fail)
-                || standalone.isForeign(one)
-                || shortened.blocks(one)
-                || reportsCopy(one));
+            lineage.drops(one, this::fail) || standalone.isForeign(one) || shortened.blocks(one));
     channel.searchAmong(voters::voters);
-    channel.withholdPreVotesWhile(pause::isActive);
+    channel.withholdRequestsIf(this::isWithheld);
     channel.whenLeaderRefuses(this::suspectLeader);
     channel
         .locator()
         .recognizeVotersWith(status -> storedAddress(status.nodeId(), status.directoryId()));
   }
 
-  private boolean reportsCopy(ApiMessage response) {
-    boolean isCopy = AddressChangeGuard.reportsCopy(response);
-    if (isCopy) {
-      eventListener.onCopy();
-    }
-    return isCopy;
+  void updateVoterOnlyIf(BooleanSupplier condition) {
+    mayUpdateVoter = condition;
   }
 
-  /** Empty unless that node and disk are a voter. */
-  Optional<QuorumAddress> storedAddress(int nodeId, Uuid directoryId) {
+  private boolean isWithheld(ApiMessage request) {
+    return request.apiKey() == ApiKeys.UPDATE_RAFT_VOTER.id
+        ? !mayUpdateVoter.getAsBoolean()
+        : RaftApis.isPreVote(request) && pause.isActive();
+  }
+
+  private Optional<QuorumAddress> storedAddress(int nodeId, Uuid directoryId) {
     return client
         .voterNode(nodeId, listenerName)
         .filter(voter -> SeededRaftClient.isVoter(client, nodeId, directoryId))
@@ -559,18 +552,32 @@ final class RaftNode {
         .orElse(null);
   }
 
-  /** The address at which the other voters call this one; empty unless it is one of several. */
-  Optional<QuorumAddress> storedAddress() {
+  /** The address at which the other voters call that one; empty unless it is one of several. */
+  Optional<QuorumAddress> addressAmongSeveral(int nodeId, Uuid directoryId) {
     return SeededRaftClient.isOnlyVoter(client)
         ? Optional.empty()
-        : storedAddress(config.nodeId(), config.directoryId());
+        : storedAddress(nodeId, directoryId);
+  }
+
+  /** The addresses of the leader, and of the voters that Raft has called. */
+  List<QuorumAddress> knownAddresses() {
+    return Stream.concat(
+            Stream.ofNullable(leaderAddress()),
+            channel.destinations().stream()
+                .sorted()
+                .flatMap(id -> client.voterNode(id, listenerName).stream())
+                .map(voter -> new QuorumAddress(voter.host(), voter.port())))
+        .toList();
   }
 
   void reportAddressWhileMoved() {
     channel
         .locator()
         .reportAddressWhile(
-            () -> storedAddress().filter(at -> !at.equals(config.address())).isPresent());
+            () ->
+                addressAmongSeveral(config.nodeId(), config.directoryId())
+                    .filter(at -> !at.equals(config.address()))
+                    .isPresent());
   }
 
   ApiMessage respondWithStatus(ApiMessage request, Lineage lineage) {

@@ -3,68 +3,190 @@ package dev.tidemark.quorum;
 import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Shard;
 import dev.tidemark.protocol.PeerConnection;
-import dev.tidemark.protocol.field.PrivateField;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether a voter's process is a copy of one that runs. Raft cannot tell them apart, and
- * would count the vote of each. So this class calls the address that the voters have for it. If
- * another process responds with the same node id and directory id, the first is the copy.
+ * Finds out whether this voter is a copy of one that runs. Raft cannot tell them apart, and would
+ * count the vote of each. So the node calls the address that the voters have for it. If another
+ * process responds with the same node id and directory id, this one is the copy.
+ *
+ * <p>Silence proves nothing, since a firewall may keep a copy from its original. So the other
+ * controllers make that call too, and the node asks for no new address until one of them has.
  */
 final class VoterCopyCheck {
+  private static final long TIMEOUT_MS = 10_000;
+
+  /**
+   * For a call on a peer's behalf. It outlasts usual pauses, and a moved voter counts meanwhile.
+   */
+  private static final long RELAY_TIMEOUT_MS = 5_000;
+
+  private static final long RETRY_MS = 1_000;
+
   private final QuorumNodeConfig config;
   private final Shard shard;
   private final Dialer dialer;
+  private final Voters voters;
+  private final VoterProcess own;
+  private final Set<QuorumAddress> askedPeers = new HashSet<>();
 
-  /** A voter, and the random id of one process that runs it. */
-  record VoterProcess(int nodeId, Uuid directoryId, long id) {
-    /** The id of a process of an earlier release. */
-    static final long NO_ID = 0;
+  /** The stored address of the latest check. */
+  private @Nullable QuorumAddress checked;
 
-    static long idIn(ApiMessage message) {
-      return PrivateField.VOTER_PROCESS.longIn(message, NO_ID);
-    }
+  private boolean hasPassed;
+  private boolean isClosed;
 
-    void putIn(ApiMessage message) {
-      PrivateField.VOTER_PROCESS.putLong(message, id);
-    }
+  /** What the metadata log has of the voters, and what follows from a check. */
+  interface Voters {
+    /** Empty unless that node and disk are one of several voters. */
+    Optional<QuorumAddress> storedAddress(int nodeId, Uuid directoryId);
+
+    List<QuorumAddress> knownAddresses();
+
+    void onCopy();
+
+    /** This node's own call has found no original. */
+    void onNoOriginal();
   }
 
-  VoterCopyCheck(QuorumNodeConfig config, Shard shard, Dialer dialer) {
+  VoterCopyCheck(QuorumNodeConfig config, Shard shard, Dialer dialer, Voters voters) {
     this.config = config;
     this.shard = shard;
     this.dialer = dialer;
+    this.voters = voters;
+    long processId = shard.randomness().fork("voter-copy").nextLong();
+    this.own = new VoterProcess(config.nodeId(), config.directoryId(), processId);
   }
 
-  /** Makes one call. If nothing responds, the voter has moved, and is no copy. */
-  void start(VoterProcess process, QuorumAddress stored, long timeoutMs, Consumer<Boolean> isCopy) {
+  /** Call once the node is listening, since the address usually leads to this very process. */
+  void start() {
+    storedAddress().ifPresent(this::check);
+  }
+
+  /** Whether Raft may send UpdateRaftVoter. Starts the check that this needs. */
+  boolean mayUpdateVoter() {
+    QuorumAddress stored = storedAddress().orElse(null);
+    if (stored == null || stored.equals(config.address())) {
+      return true;
+    }
+    check(stored);
+    return hasPassed && !isClosed;
+  }
+
+  /** Responds to a request for this node's status, or with that of the sender's original. */
+  void respond(ApiMessage request, ApiMessage status, Consumer<ApiMessage> onResponse) {
+    own.putIdIn(status);
+    VoterProcess sender = VoterProcess.in(request);
+    QuorumAddress stored =
+        sender == null
+            ? null
+            : voters.storedAddress(sender.nodeId(), sender.directoryId()).orElse(null);
+    if (sender == null || stored == null || sender.isCopyOf(status)) {
+      onResponse.accept(status);
+      return;
+    }
+    call(
+        stored,
+        ControllerStatus.request(config.clusterId()),
+        RELAY_TIMEOUT_MS,
+        found -> onResponse.accept(sender.isCopyOf(found) ? found : status));
+  }
+
+  void close() {
+    isClosed = true;
+  }
+
+  private Optional<QuorumAddress> storedAddress() {
+    return voters.storedAddress(own.nodeId(), own.directoryId());
+  }
+
+  private void check(QuorumAddress stored) {
+    if (stored.equals(checked)) {
+      return;
+    }
+    checked = stored;
+    hasPassed = false;
+    boolean hasMoved = !stored.equals(config.address());
+    call(
+        stored,
+        ControllerStatus.request(config.clusterId()),
+        TIMEOUT_MS,
+        response -> {
+          if (own.isCopyOf(response)) {
+            voters.onCopy();
+            return;
+          }
+          hasPassed |= stored.equals(checked) && own.hasSent(response);
+          voters.onNoOriginal();
+          if (!hasMoved) {
+            askPeers(stored);
+          }
+        });
+    if (hasMoved) {
+      askPeers(stored);
+    }
+  }
+
+  private void askPeers(QuorumAddress stored) {
+    if (hasPassed || isClosed || !stored.equals(checked)) {
+      return;
+    }
+    Set<QuorumAddress> peers = new LinkedHashSet<>(voters.knownAddresses());
+    peers.addAll(config.listed().candidates(stored.port()));
+    peers.remove(stored);
+    peers.remove(config.address());
+    peers.stream().filter(askedPeers::add).forEach(peer -> ask(peer, stored));
+    var unused = shard.timers().schedule(RETRY_MS, () -> askPeers(stored));
+  }
+
+  private void ask(QuorumAddress peer, QuorumAddress stored) {
+    ApiMessage request = ControllerStatus.request(config.clusterId());
+    own.putIn(request);
+    call(
+        peer,
+        request,
+        TIMEOUT_MS,
+        response -> {
+          askedPeers.remove(peer);
+          if (own.isCopyOf(response)) {
+            voters.onCopy();
+          } else if (ControllerStatus.of(response) != null && !own.hasSent(response)) {
+            hasPassed |= stored.equals(checked);
+          }
+        });
+  }
+
+  /** A failure gives a response without a status. */
+  private void call(
+      QuorumAddress address, ApiMessage request, long timeoutMs, Consumer<ApiMessage> onResponse) {
     PeerConnection connection =
         new PeerConnection(
-            dialer, shard.timers(), "raft-" + config.nodeId(), stored.host(), stored.port());
+            dialer, shard.timers(), "raft-" + config.nodeId(), address.host(), address.port());
     connection.send(
         ApiKeys.FETCH,
         ControllerStatus.VERSION,
-        ControllerStatus.request(config.clusterId()),
+        request,
         timeoutMs,
         new PeerConnection.ResponseHandler() {
           @Override
           public void onResponse(ApiMessage response) {
             connection.close();
-            ControllerStatus status = ControllerStatus.of(response);
-            isCopy.accept(
-                status != null
-                    && status.nodeId() == process.nodeId()
-                    && status.directoryId().equals(process.directoryId())
-                    && VoterProcess.idIn(response) != process.id());
+            onResponse.accept(response);
           }
 
           @Override
           public void onFailed(PeerConnection.Failure failure) {
-            connection.close();
-            isCopy.accept(false);
+            onResponse(RaftApis.errorResponse(request, Errors.BROKER_NOT_AVAILABLE));
           }
         });
   }

@@ -78,10 +78,49 @@ class VoterCopyTest {
   }
 
   @Test
+  void aCopyExitsAlthoughItCannotReachTheOriginalThatNowLeads() {
+    for (int round = 0; round < 20 && !original.isActive(); round++) {
+      leader.kill();
+      QuorumMember next = cluster.awaitActiveOtherThan(leader.id());
+      leader.start();
+      leader = next;
+      cluster.scheduler.runForMs(5_000);
+    }
+    assertThat(original.isActive()).isTrue();
+    cluster.network.cut("copy", original.host());
+    start(copy);
+
+    assertOnlyTheCopyExits();
+  }
+
+  @Test
+  void aCopyThatStartsWithoutANetworkExitsOnceItReachesAnyController() {
+    cluster.members.forEach(member -> cluster.network.cut("copy", member.host()));
+    start(copy);
+    cluster.scheduler.runForMs(30_000);
+    cluster.network.heal();
+    cluster.network.cut("copy", original.host());
+
+    assertOnlyTheCopyExits();
+  }
+
+  @Test
+  void theOldDiskExitsIfItReturnsAfterAMove() {
+    original.kill();
+    start(copy);
+    assertThat(cluster.scheduler.runUntil(this::storesTheCopy, 5_000)).isTrue();
+
+    start(original);
+
+    assertThat(cluster.scheduler.runUntil(() -> !storesTheCopy(), 15_000)).isFalse();
+    assertThat(exits).containsOnly(original.host());
+  }
+
+  @Test
   void aCopyDoesNotTakeTheAddressOfAnOriginalThatPauses() {
     original.machine().freeze();
     start(copy);
-    assertThat(cluster.scheduler.runUntil(this::storesTheCopy, 6_000)).isFalse();
+    assertThat(cluster.scheduler.runUntil(this::storesTheCopy, 4_000)).isFalse();
     original.machine().wake();
 
     assertOnlyTheCopyExits();

@@ -95,7 +95,8 @@ final class ReturningDisks {
     }
     if (randomness.chance(33)) {
       twin.advertise(original.host());
-    } else if (randomness.chance(50)) {
+    }
+    if (randomness.chance(50)) {
       cluster.network.cut(twin.host(), original.host());
       if (twin.isVoter() && randomness.chance(75)) {
         twin.startOnlyController();
@@ -106,9 +107,6 @@ final class ReturningDisks {
     expectExit(twin, "is a copy");
     twin.start();
     maybeFailOver();
-    // A clone learns nothing from a leader that it cannot reach.
-    cluster.await("the clone's exit", () -> !exits.isEmpty() || original.leadsQuorum());
-    cluster.network.heal();
     awaitExits(1);
     requireEqual("the original's broker epoch", registration().epoch(), epoch);
     require(

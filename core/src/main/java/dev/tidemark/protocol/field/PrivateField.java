@@ -262,9 +262,9 @@ public enum PrivateField {
   VOTER_PROCESS(
       10_163,
       Release.FIFTH,
-      "UpdateRaftVoterRequest FetchResponse",
-      "int64",
-      "A random id of the sender's process, which tells a voter from its copy. A response has it with `CONTROLLER_STATUS`. The leader rejects a copy's request with DUPLICATE_VOTER."),
+      "FetchRequest FetchResponse",
+      "request: int32 node id, uuid directory id, int64 process id; response: int64 process id",
+      "With `CONTROLLER_STATUS`: a random id that tells a voter from its copy. A request with it makes the receiver call the sender's stored address, and pass on the response if another process of that voter is there."),
 
   // --- transactions ---
   MARKER_BROKER_ID(
