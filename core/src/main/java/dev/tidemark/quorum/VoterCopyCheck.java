@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  * count the vote of each. So the node calls the address that the voters have for it. If another
  * process responds with the same node id and directory id, this one is the copy.
  *
- * <p>Silence proves nothing, since a firewall may keep a copy from its original. So the other
- * controllers make that call too, and the node asks for no new address until one of them has.
+ * <p>A firewall may keep a copy from its original, and a copied hosts file may lead it to itself.
+ * So the other controllers make that call too, and the node asks for no new address until one of
+ * them has.
  */
 final class VoterCopyCheck {
   private static final long TIMEOUT_MS = 10_000;
@@ -75,31 +76,31 @@ final class VoterCopyCheck {
 
   /** Whether Raft may send UpdateRaftVoter. Starts the check that this needs. */
   boolean mayUpdateVoter() {
-    QuorumAddress stored = storedAddress().orElse(null);
-    if (stored == null || stored.equals(config.address())) {
-      return true;
-    }
-    check(stored);
-    return hasPassed && !isClosed;
+    Optional<QuorumAddress> old = oldAddress();
+    old.ifPresent(this::check);
+    return old.isEmpty() || (hasPassed && !isClosed);
   }
 
   /** Responds to a request for this node's status, or with that of the sender's original. */
   void respond(ApiMessage request, ApiMessage status, Consumer<ApiMessage> onResponse) {
     own.putIdIn(status);
     VoterProcess sender = VoterProcess.in(request);
-    QuorumAddress stored =
-        sender == null
-            ? null
-            : voters.storedAddress(sender.nodeId(), sender.directoryId()).orElse(null);
-    if (sender == null || stored == null || sender.isCopyOf(status)) {
+    if (sender == null) {
       onResponse.accept(status);
-      return;
+    } else if (sender.isCopyOf(status)) { // either of the two may be the copy
+      onResponse.accept(noStatus(request));
+    } else {
+      voters
+          .storedAddress(sender.nodeId(), sender.directoryId())
+          .ifPresentOrElse(
+              stored ->
+                  call(
+                      stored,
+                      ControllerStatus.request(config.clusterId()),
+                      RELAY_TIMEOUT_MS,
+                      found -> onResponse.accept(sender.isCopyOf(found) ? found : status)),
+              () -> onResponse.accept(status));
     }
-    call(
-        stored,
-        ControllerStatus.request(config.clusterId()),
-        RELAY_TIMEOUT_MS,
-        found -> onResponse.accept(sender.isCopyOf(found) ? found : status));
   }
 
   void close() {
@@ -110,13 +111,20 @@ final class VoterCopyCheck {
     return voters.storedAddress(own.nodeId(), own.directoryId());
   }
 
+  private Optional<QuorumAddress> oldAddress() {
+    return storedAddress().filter(stored -> !stored.equals(config.address()));
+  }
+
+  private static ApiMessage noStatus(ApiMessage request) {
+    return RaftApis.errorResponse(request, Errors.BROKER_NOT_AVAILABLE);
+  }
+
   private void check(QuorumAddress stored) {
     if (stored.equals(checked)) {
       return;
     }
     checked = stored;
     hasPassed = false;
-    boolean hasMoved = !stored.equals(config.address());
     call(
         stored,
         ControllerStatus.request(config.clusterId()),
@@ -124,21 +132,20 @@ final class VoterCopyCheck {
         response -> {
           if (own.isCopyOf(response)) {
             voters.onCopy();
-            return;
-          }
-          hasPassed |= stored.equals(checked) && own.hasSent(response);
-          voters.onNoOriginal();
-          if (!hasMoved) {
-            askPeers(stored);
+          } else {
+            voters.onNoOriginal();
           }
         });
-    if (hasMoved) {
-      askPeers(stored);
-    }
+    askPeers(stored);
   }
 
+  /** Goes on until the new address is stored, since the original may only have been restarting. */
   private void askPeers(QuorumAddress stored) {
-    if (hasPassed || isClosed || !stored.equals(checked)) {
+    if (isClosed || !stored.equals(checked)) {
+      return;
+    }
+    if (hasPassed && oldAddress().isEmpty()) {
+      checked = null;
       return;
     }
     Set<QuorumAddress> peers = new LinkedHashSet<>(voters.knownAddresses());
@@ -186,7 +193,7 @@ final class VoterCopyCheck {
 
           @Override
           public void onFailed(PeerConnection.Failure failure) {
-            onResponse(RaftApis.errorResponse(request, Errors.BROKER_NOT_AVAILABLE));
+            onResponse(noStatus(request));
           }
         });
   }

@@ -105,6 +105,34 @@ class VoterCopyTest {
   }
 
   @Test
+  void aCopyExitsIfTheOriginalReturnsBeforeTheNewAddressIsStored() {
+    original.kill();
+    cluster.network.cut("copy", leader.host());
+    start(copy);
+    cluster.scheduler.runForMs(8_000);
+    start(original);
+    cluster.scheduler.runForMs(10_000);
+    cluster.network.heal();
+
+    assertOnlyTheCopyExits();
+  }
+
+  @Test
+  void aMovedVoterExitsIfItsOldDiskTookTheVoteBackWhileItWasFrozen() {
+    original.kill();
+    start(copy);
+    assertThat(cluster.scheduler.runUntil(this::storesTheCopy, 5_000)).isTrue();
+    cluster.scheduler.runForMs(5_000);
+    copy.machine().freeze();
+    start(original);
+    assertThat(cluster.scheduler.runUntil(() -> !storesTheCopy(), 20_000)).isTrue();
+    cluster.scheduler.runForMs(15_000);
+    copy.machine().wake();
+
+    assertOnlyTheCopyExits();
+  }
+
+  @Test
   void theOldDiskExitsIfItReturnsAfterAMove() {
     original.kill();
     start(copy);
