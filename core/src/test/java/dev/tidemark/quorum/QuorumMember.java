@@ -1,5 +1,6 @@
 package dev.tidemark.quorum;
 
+import dev.tidemark.env.Dialer;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.Reply;
 import dev.tidemark.virtual.SimNode;
@@ -30,6 +31,7 @@ final class QuorumMember implements MetadataLog.Listener {
   private final List<Leadership> heard = new ArrayList<>();
   private @Nullable RaftMetadataLog log;
   private @Nullable SimShard shard;
+  private String ownAlias = "";
   private String rejectedTopic = "";
   private Runnable onRejectedTopic = () -> {};
   private boolean couldNotStart;
@@ -107,14 +109,22 @@ final class QuorumMember implements MetadataLog.Listener {
     return snapshotsHeard;
   }
 
+  /** Makes a name lead to this machine, but only from itself, as a line in its hosts file does. */
+  void resolveToSelf(String name) {
+    ownAlias = name;
+  }
+
   /** Starts a process, as an event of its control shard. */
   void start() {
     topics.clear();
     heard.clear();
     couldNotStart = false;
     SimShard control = machine.newShard("control");
-    RaftMetadataLog started =
-        new RaftMetadataLog(dir(), settings, control, new VirtualDialer(control));
+    Dialer direct = new VirtualDialer(control);
+    Dialer dialer =
+        (host, port, timeoutMs, attempt) ->
+            direct.connect(host.equals(ownAlias) ? host() : host, port, timeoutMs, attempt);
+    RaftMetadataLog started = new RaftMetadataLog(dir(), settings, control, dialer);
     shard = control;
     log = started;
     control.execute(

@@ -16,6 +16,7 @@ class VoterCopyTest {
   private QuorumCluster cluster;
   private QuorumMember leader;
   private QuorumMember original;
+  private SimNode machine;
   private QuorumMember copy;
 
   @BeforeEach
@@ -26,6 +27,12 @@ class VoterCopyTest {
     assertThat(cluster.append(leader, "a", 5_000)).isTrue();
     cluster.scheduler.runForMs(3_000);
     original = cluster.member(leader.id() % 3 + 1);
+    machine = new SimNode("copy", cluster.network, 1, 1_700_000_000_000L, 0);
+    machine.disk().copyFrom(original.machine().disk());
+    copy = copyThatAdvertises("copy");
+  }
+
+  private QuorumMember copyThatAdvertises(String host) {
     List<QuorumAddress> listed = storedAddresses();
     var config =
         new QuorumNodeConfig(
@@ -33,7 +40,7 @@ class VoterCopyTest {
             QuorumMember.directoryId(original.id()),
             QuorumCluster.CLUSTER,
             QuorumMember.LISTENER,
-            new QuorumAddress("copy", QuorumMember.PORT),
+            new QuorumAddress(host, QuorumMember.PORT),
             listed,
             true,
             QuorumTimeouts.DEFAULTS,
@@ -41,9 +48,7 @@ class VoterCopyTest {
             List.of(),
             Map.of(),
             new ListedControllers(listed, List.of()));
-    var machine = new SimNode("copy", cluster.network, 1, 1_700_000_000_000L, 0);
-    machine.disk().copyFrom(original.machine().disk());
-    copy = new QuorumMember(machine, cluster.network, config, cluster.truth);
+    return new QuorumMember(machine, cluster.network, config, cluster.truth);
   }
 
   private List<QuorumAddress> storedAddresses() {
@@ -72,6 +77,15 @@ class VoterCopyTest {
   @Test
   void aCopyThatCannotReachTheOriginalExits() {
     cluster.network.cut("copy", original.host());
+    start(copy);
+
+    assertOnlyTheCopyExits();
+  }
+
+  @Test
+  void anUnchangedCopyExitsAlthoughItsNameLeadsToItself() {
+    copy = copyThatAdvertises(original.host());
+    copy.resolveToSelf(original.host());
     start(copy);
 
     assertOnlyTheCopyExits();
