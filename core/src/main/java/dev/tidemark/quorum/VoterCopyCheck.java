@@ -85,21 +85,25 @@ final class VoterCopyCheck {
   void respond(ApiMessage request, ApiMessage status, Consumer<ApiMessage> onResponse) {
     own.putIdIn(status);
     VoterProcess sender = VoterProcess.in(request);
-    if (sender == null) {
-      onResponse.accept(status);
-    } else if (sender.isCopyOf(status)) { // either of the two may be the copy
+    // A process that is exiting is no original. Of two that run, either may be the copy.
+    if (isClosed || (sender != null && sender.isCopyOf(status))) {
       onResponse.accept(noStatus(request));
-    } else {
-      voters
-          .storedAddress(sender.nodeId(), sender.directoryId())
-          .ifPresentOrElse(
-              stored ->
-                  call(
-                      stored,
-                      ControllerStatus.request(config.clusterId()),
-                      RELAY_TIMEOUT_MS,
-                      found -> onResponse.accept(sender.isCopyOf(found) ? found : status)),
-              () -> onResponse.accept(status));
+      return;
+    }
+    QuorumAddress stored =
+        sender == null
+            ? null
+            : voters.storedAddress(sender.nodeId(), sender.directoryId()).orElse(null);
+    if (sender == null || stored == null) {
+      onResponse.accept(status);
+    } else if (VoterProcess.asksAbout(request, stored)) {
+      call(
+          stored,
+          ControllerStatus.request(config.clusterId()),
+          RELAY_TIMEOUT_MS,
+          found -> onResponse.accept(sender.isCopyOf(found) ? found : status));
+    } else { // one of the two has missed a move, and the sender asks again
+      onResponse.accept(noStatus(request));
     }
   }
 
@@ -150,7 +154,6 @@ final class VoterCopyCheck {
     }
     Set<QuorumAddress> peers = new LinkedHashSet<>(voters.knownAddresses());
     peers.addAll(config.listed().candidates(stored.port()));
-    peers.remove(stored);
     peers.remove(config.address());
     peers.stream().filter(askedPeers::add).forEach(peer -> ask(peer, stored));
     var unused = shard.timers().schedule(RETRY_MS, () -> askPeers(stored));
@@ -158,7 +161,7 @@ final class VoterCopyCheck {
 
   private void ask(QuorumAddress peer, QuorumAddress stored) {
     ApiMessage request = ControllerStatus.request(config.clusterId());
-    own.putIn(request);
+    own.putIn(request, storedAddress().orElse(stored)); // this log may have learned of a move since
     call(
         peer,
         request,

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A voter, and the random id of one process that runs it. */
 record VoterProcess(int nodeId, Uuid directoryId, long id) {
-  private static final int BYTES = Integer.BYTES + 3 * Long.BYTES;
+  private static final int BYTES = 2 * Integer.BYTES + 3 * Long.BYTES;
 
   /** The sender of a request for a {@link ControllerStatus}, if it names itself. */
   static @Nullable VoterProcess in(ApiMessage request) {
@@ -19,10 +19,17 @@ record VoterProcess(int nodeId, Uuid directoryId, long id) {
         : new VoterProcess(in.getInt(), new Uuid(in.getLong(), in.getLong()), in.getLong());
   }
 
-  void putIn(ApiMessage request) {
+  /** Whether the sender of {@code request} has this address for itself in its voter set. */
+  static boolean asksAbout(ApiMessage request, QuorumAddress stored) {
+    ByteBuffer in = PrivateField.VOTER_PROCESS.bufferIn(request, BYTES);
+    return in != null && in.getInt(BYTES - Integer.BYTES) == stored.text().hashCode();
+  }
+
+  void putIn(ApiMessage request, QuorumAddress stored) {
     ByteBuffer out = ByteBuffer.allocate(BYTES).putInt(nodeId);
     new ByteBufferAccessor(out).writeUuid(directoryId);
-    PrivateField.VOTER_PROCESS.put(request, out.putLong(id).array());
+    PrivateField.VOTER_PROCESS.put(
+        request, out.putLong(id).putInt(stored.text().hashCode()).array());
   }
 
   void putIdIn(ApiMessage response) {

@@ -33,11 +33,15 @@ class VoterCopyTest {
   }
 
   private QuorumMember copyThatAdvertises(String host) {
+    return voterOn(machine, original.id(), host);
+  }
+
+  private QuorumMember voterOn(SimNode machine, int id, String host) {
     List<QuorumAddress> listed = storedAddresses();
     var config =
         new QuorumNodeConfig(
-            original.id(),
-            QuorumMember.directoryId(original.id()),
+            id,
+            QuorumMember.directoryId(id),
             QuorumCluster.CLUSTER,
             QuorumMember.LISTENER,
             new QuorumAddress(host, QuorumMember.PORT),
@@ -166,6 +170,56 @@ class VoterCopyTest {
     original.machine().wake();
 
     assertOnlyTheCopyExits();
+  }
+
+  @Test
+  void aCopyThatIsShuttingDownDoesNotExcludeTheOriginal() {
+    original.machine().freeze();
+    start(copy);
+    assertThat(cluster.scheduler.runUntil(this::storesTheCopy, 7_000)).isTrue();
+    original.machine().wake();
+
+    // The copy goes on listening, as during a slow shutdown.
+    assertThat(cluster.scheduler.runUntil(() -> !storesTheCopy(), 20_000)).isTrue();
+    assertThat(exits).containsOnly("copy");
+  }
+
+  @Test
+  void aPeerThatMissedAMoveDoesNotExcludeTheMovedVoter() {
+    QuorumMember outdated = cluster.member(original.id() % 3 + 1);
+    outdated.kill();
+    original.kill();
+    start(copy);
+    assertThat(cluster.scheduler.runUntil(this::storesTheCopy, 20_000)).isTrue();
+    cluster.scheduler.runForMs(5_000);
+    copy.kill();
+    leader.kill();
+    cluster.network.cut("copy", original.host());
+
+    List.of(outdated, original, copy).forEach(this::start);
+    cluster.scheduler.runForMs(500);
+
+    assertThat(exits).doesNotContain("copy");
+  }
+
+  @Test
+  void theOnlyTwoRunningVotersSwapTheirAddresses() {
+    QuorumMember other = cluster.member(original.id() % 3 + 1);
+    QuorumMember first = voterOn(other.machine(), original.id(), other.host());
+    QuorumMember second = voterOn(original.machine(), other.id(), original.host());
+    cluster.members.forEach(QuorumMember::kill);
+    machine.disk().copyFrom(original.machine().disk());
+    original.machine().disk().copyFrom(other.machine().disk());
+    other.machine().disk().copyFrom(machine.disk());
+
+    start(first);
+    start(second);
+    cluster.scheduler.runForMs(30_000);
+
+    assertThat(first.log().voters())
+        .extracting(voter -> voter.nodeId() + "@" + voter.address().host())
+        .contains(first.id() + "@" + first.host(), second.id() + "@" + second.host());
+    assertThat(exits).isEmpty();
   }
 
   @Test
