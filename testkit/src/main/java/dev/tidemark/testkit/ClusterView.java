@@ -79,6 +79,14 @@ final class ClusterView {
             .allMatch(state.inSync()::contains);
   }
 
+  /** Whether every running broker that is assigned a replica has created it. */
+  boolean doRunningReplicasExist(PartitionState state) {
+    List<Integer> existing = state.replicas().stream().map(ReplicaState::brokerId).toList();
+    return state.assigned().stream()
+        .filter(id -> nodes.broker(id).awake() != null)
+        .allMatch(existing::contains);
+  }
+
   /** Describes a partition for a timeout message. */
   String describe(String topic, int partition) throws IOException, InterruptedException {
     List<Integer> down =

@@ -132,6 +132,12 @@ final class Disruptions {
     }
   }
 
+  boolean areLinksBetweenNodesSound() {
+    return links.values().stream()
+        .flatMap(byPort -> byPort.values().stream())
+        .allMatch(LinkState.SOUND::equals);
+  }
+
   private void setOutgoing(Member from, int port, LinkState state)
       throws IOException, InterruptedException {
     links.computeIfAbsent(from.id(), id -> new TreeMap<>()).put(port, state);

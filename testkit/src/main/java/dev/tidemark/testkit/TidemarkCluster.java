@@ -192,9 +192,17 @@ public final class TidemarkCluster implements AutoCloseable {
 
   private void awaitInSync(String name, int partitions) {
     for (int partition = 0; partition < partitions; partition++) {
-      PartitionState unused =
-          await(name, partition, state -> call(() -> view.areRunningReplicasInSync(state)));
+      PartitionState unused = await(name, partition, state -> call(() -> isReady(state)));
     }
+  }
+
+  /**
+   * A new partition's ISR includes brokers that have not heard of it yet. Behind a faulty link they
+   * may never hear of it, so the ISR is then enough.
+   */
+  private boolean isReady(PartitionState state) {
+    return view.areRunningReplicasInSync(state)
+        && (view.doRunningReplicasExist(state) || !disruptions.areLinksBetweenNodesSound());
   }
 
   // ---- inspection
