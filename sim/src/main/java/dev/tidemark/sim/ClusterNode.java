@@ -550,7 +550,7 @@ public final class ClusterNode {
   private final class Stopped implements Reply<Broker> {
     @Override
     public void succeed(Broker node) {
-      observer.afterStop(ClusterNode.this);
+      machine.unobserved(() -> observer.afterStop(ClusterNode.this));
       stopped = true;
       running = false;
       ready = false;
