@@ -45,7 +45,8 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- As bin/tidemark sim runs: with more inlining the compiler takes as long as the simulations. -->
-          <argLine>@{argLine} -Xms512m -Xmx1g -XX:+UseSerialGC -XX:InlineSmallCode=500 -XX:FreqInlineSize=70 -XX:MaxInlineLevel=5 ${surefire.extra}</argLine>
+          <!-- A long run with default configs fills three journals of 128 MiB, which a virtual disk keeps twice. -->
+          <argLine>@{argLine} -Xms512m -Xmx2g -XX:+UseSerialGC -XX:InlineSmallCode=500 -XX:FreqInlineSize=70 -XX:MaxInlineLevel=5 ${surefire.extra}</argLine>
           <forkCount>${tidemark.virtual.forks}</forkCount>
         </configuration>
       </plugin>
