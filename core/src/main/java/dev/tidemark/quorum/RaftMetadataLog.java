@@ -28,6 +28,7 @@ import org.apache.kafka.raft.LeaderAndEpoch;
 import org.apache.kafka.raft.errors.BufferAllocationException;
 import org.apache.kafka.raft.errors.NotLeaderException;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
+import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.apache.kafka.snapshot.SnapshotWriter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -169,8 +170,12 @@ public final class RaftMetadataLog implements MetadataLog {
     }
 
     @Override
+    public OffsetAndEpoch logEnd() {
+      return node == null ? new OffsetAndEpoch(0, 0) : node.logEnd();
+    }
+
+    @Override
     public void onCopy() {
-      copyCheck.close();
       excludeAsCopy();
     }
 
@@ -185,6 +190,7 @@ public final class RaftMetadataLog implements MetadataLog {
 
   /** Stops this node, and keeps it from starting again. */
   public void excludeAsCopy() {
+    copyCheck.close();
     if (!closed) {
       exclude(ExclusionMarker.explainCopy(config.nodeId(), dir));
     }

@@ -622,6 +622,10 @@ final class RaftNode {
         lineage);
   }
 
+  OffsetAndEpoch logEnd() {
+    return new OffsetAndEpoch(logEndOffset(), log.lastFetchedEpoch());
+  }
+
   long logEndOffset() {
     return log.endOffset().offset();
   }

@@ -13,6 +13,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +55,8 @@ final class VoterCopyCheck {
 
     List<QuorumAddress> knownAddresses();
 
+    OffsetAndEpoch logEnd();
+
     void onCopy();
 
     /** This node's own call has found no original. */
@@ -86,7 +89,10 @@ final class VoterCopyCheck {
     own.putIdIn(status);
     VoterProcess sender = VoterProcess.in(request);
     // A process that is exiting is no original. Of two that run, either may be the copy.
-    if (isClosed || (sender != null && sender.isCopyOf(status))) {
+    // A log that is behind the sender's may lack a move, so the sender has to ask again.
+    if (isClosed
+        || (sender != null && sender.isCopyOf(status))
+        || VoterProcess.isAhead(request, voters.logEnd())) {
       onResponse.accept(noStatus(request));
       return;
     }
@@ -96,14 +102,12 @@ final class VoterCopyCheck {
             : voters.storedAddress(sender.nodeId(), sender.directoryId()).orElse(null);
     if (sender == null || stored == null) {
       onResponse.accept(status);
-    } else if (VoterProcess.asksAbout(request, stored)) {
+    } else {
       call(
           stored,
           ControllerStatus.request(config.clusterId()),
           RELAY_TIMEOUT_MS,
           found -> onResponse.accept(sender.isCopyOf(found) ? found : status));
-    } else { // one of the two has missed a move, and the sender asks again
-      onResponse.accept(noStatus(request));
     }
   }
 
@@ -161,7 +165,7 @@ final class VoterCopyCheck {
 
   private void ask(QuorumAddress peer, QuorumAddress stored) {
     ApiMessage request = ControllerStatus.request(config.clusterId());
-    own.putIn(request, storedAddress().orElse(stored)); // this log may have learned of a move since
+    own.putIn(request, voters.logEnd());
     call(
         peer,
         request,

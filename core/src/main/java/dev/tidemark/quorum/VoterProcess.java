@@ -5,11 +5,13 @@ import java.nio.ByteBuffer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.jspecify.annotations.Nullable;
 
 /** A voter, and the random id of one process that runs it. */
 record VoterProcess(int nodeId, Uuid directoryId, long id) {
-  private static final int BYTES = 2 * Integer.BYTES + 3 * Long.BYTES;
+  private static final int NAME_BYTES = Integer.BYTES + 3 * Long.BYTES;
+  private static final int BYTES = NAME_BYTES + Integer.BYTES + Long.BYTES;
 
   /** The sender of a request for a {@link ControllerStatus}, if it names itself. */
   static @Nullable VoterProcess in(ApiMessage request) {
@@ -19,17 +21,20 @@ record VoterProcess(int nodeId, Uuid directoryId, long id) {
         : new VoterProcess(in.getInt(), new Uuid(in.getLong(), in.getLong()), in.getLong());
   }
 
-  /** Whether the sender of {@code request} has this address for itself in its voter set. */
-  static boolean asksAbout(ApiMessage request, QuorumAddress stored) {
+  /** Whether the sender's log is more up to date than this one, by Raft's rule for votes. */
+  static boolean isAhead(ApiMessage request, OffsetAndEpoch logEnd) {
     ByteBuffer in = PrivateField.VOTER_PROCESS.bufferIn(request, BYTES);
-    return in != null && in.getInt(BYTES - Integer.BYTES) == stored.text().hashCode();
+    return in != null
+        && new OffsetAndEpoch(in.getLong(NAME_BYTES + Integer.BYTES), in.getInt(NAME_BYTES))
+                .compareTo(logEnd)
+            > 0;
   }
 
-  void putIn(ApiMessage request, QuorumAddress stored) {
+  void putIn(ApiMessage request, OffsetAndEpoch logEnd) {
     ByteBuffer out = ByteBuffer.allocate(BYTES).putInt(nodeId);
     new ByteBufferAccessor(out).writeUuid(directoryId);
-    PrivateField.VOTER_PROCESS.put(
-        request, out.putLong(id).putInt(stored.text().hashCode()).array());
+    out.putLong(id).putInt(logEnd.epoch()).putLong(logEnd.offset());
+    PrivateField.VOTER_PROCESS.put(request, out.array());
   }
 
   void putIdIn(ApiMessage response) {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -37,22 +38,25 @@ class VoterCopyTest {
   }
 
   private QuorumMember voterOn(SimNode machine, int id, String host) {
-    List<QuorumAddress> listed = storedAddresses();
-    var config =
-        new QuorumNodeConfig(
-            id,
-            QuorumMember.directoryId(id),
-            QuorumCluster.CLUSTER,
-            QuorumMember.LISTENER,
-            new QuorumAddress(host, QuorumMember.PORT),
-            listed,
-            true,
-            QuorumTimeouts.DEFAULTS,
-            SnapshotConfig.DEFAULTS,
-            List.of(),
-            Map.of(),
-            new ListedControllers(listed, List.of()));
+    var config = configOf(id, host, storedAddresses(), List.of());
     return new QuorumMember(machine, cluster.network, config, cluster.truth);
+  }
+
+  private static QuorumNodeConfig configOf(
+      int id, String host, List<QuorumAddress> listed, List<QuorumVoter> staticVoters) {
+    return new QuorumNodeConfig(
+        id,
+        QuorumMember.directoryId(id),
+        QuorumCluster.CLUSTER,
+        QuorumMember.LISTENER,
+        new QuorumAddress(host, QuorumMember.PORT),
+        listed,
+        true,
+        QuorumTimeouts.DEFAULTS,
+        SnapshotConfig.DEFAULTS,
+        staticVoters,
+        Map.of(),
+        new ListedControllers(listed, List.of()));
   }
 
   private List<QuorumAddress> storedAddresses() {
@@ -70,6 +74,18 @@ class VoterCopyTest {
 
   private boolean storesTheCopy() {
     return storedAddresses().stream().anyMatch(address -> address.host().equals("copy"));
+  }
+
+  private void restartLeadersUntilItLeads(QuorumMember wanted) {
+    for (int round = 0; round < 20 && !wanted.isActive(); round++) {
+      leader.kill();
+      cluster.scheduler.runUntil(() -> wanted.isActive() || cluster.active() != null, 20_000);
+      QuorumMember next = wanted.isActive() ? wanted : cluster.active();
+      leader.start();
+      leader = next;
+      cluster.scheduler.runForMs(5_000);
+    }
+    assertThat(wanted.isActive()).isTrue();
   }
 
   private void assertOnlyTheCopyExits() {
@@ -97,14 +113,7 @@ class VoterCopyTest {
 
   @Test
   void aCopyExitsAlthoughItCannotReachTheOriginalThatNowLeads() {
-    for (int round = 0; round < 20 && !original.isActive(); round++) {
-      leader.kill();
-      QuorumMember next = cluster.awaitActiveOtherThan(leader.id());
-      leader.start();
-      leader = next;
-      cluster.scheduler.runForMs(5_000);
-    }
-    assertThat(original.isActive()).isTrue();
+    restartLeadersUntilItLeads(original);
     cluster.network.cut("copy", original.host());
     start(copy);
 
@@ -160,6 +169,50 @@ class VoterCopyTest {
 
     assertThat(cluster.scheduler.runUntil(() -> !storesTheCopy(), 15_000)).isFalse();
     assertThat(exits).containsOnly(original.host());
+  }
+
+  @Test
+  void theOldDiskExitsIfItReturnsWhileTheMovedVoterLeads() {
+    original.kill();
+    start(copy);
+    assertThat(cluster.scheduler.runUntil(this::storesTheCopy, 5_000)).isTrue();
+    cluster.scheduler.runForMs(5_000);
+    restartLeadersUntilItLeads(copy);
+
+    start(original);
+    cluster.scheduler.runForMs(5_000);
+
+    assertThat(exits).containsOnly(original.host());
+  }
+
+  @Test
+  void staticVotersAreStoredAlthoughEachListsItselfAsLocalhost() throws IOException {
+    QuorumCluster fresh = new QuorumCluster(2, 0, 0);
+    for (int id = 1; id <= 3; id++) {
+      List<QuorumVoter> listed = new ArrayList<>();
+      for (int voter = 1; voter <= 3; voter++) {
+        String host = voter == id ? "localhost" : "n" + voter;
+        listed.add(
+            new QuorumVoter(voter, Uuid.ZERO_UUID, new QuorumAddress(host, QuorumMember.PORT)));
+      }
+      SimNode host = new SimNode("n" + id, fresh.network, 2, 1_700_000_000_000L, 0);
+      var config =
+          configOf(id, host.host(), listed.stream().map(QuorumVoter::address).toList(), listed);
+      QuorumMember member = new QuorumMember(host, fresh.network, config, fresh.truth);
+      member.dir().create();
+      member.resolveToSelf("localhost");
+      fresh.members.add(member);
+      start(member);
+    }
+    fresh.scheduler.runForMs(20_000);
+
+    assertThat(fresh.awaitActive().log().voters())
+        .extracting(voter -> voter.directoryId() + "@" + voter.address().host())
+        .containsExactlyInAnyOrder(
+            QuorumMember.directoryId(1) + "@n1",
+            QuorumMember.directoryId(2) + "@n2",
+            QuorumMember.directoryId(3) + "@n3");
+    assertThat(exits).isEmpty();
   }
 
   @Test
