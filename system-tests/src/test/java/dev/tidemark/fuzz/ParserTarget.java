@@ -128,7 +128,7 @@ public enum ParserTarget {
   HTTP_BODY(HttpException.class) {
     @Override
     void parse(byte[] input) throws Throwable {
-      call("server.records.ProduceBody", "parse", input, 1L);
+      call("server.records.ProduceBody", "parse", input, 1L, null, null);
     }
 
     @Override
@@ -224,10 +224,14 @@ public enum ParserTarget {
   }
 
   public static void fuzzerTestOneInput(byte[] input) throws Throwable {
+    chosen.acceptOrReject(input);
+  }
+
+  void acceptOrReject(byte[] input) throws Throwable {
     try {
-      chosen.parse(input);
+      parse(input);
     } catch (Exception e) {
-      if (chosen.rejections.stream().noneMatch(type -> type.isInstance(e))) {
+      if (rejections.stream().noneMatch(type -> type.isInstance(e))) {
         throw e;
       }
     }
