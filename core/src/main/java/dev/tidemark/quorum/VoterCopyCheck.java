@@ -89,10 +89,7 @@ final class VoterCopyCheck {
     own.putIdIn(status);
     VoterProcess sender = VoterProcess.in(request);
     // A process that is exiting is no original. Of two that run, either may be the copy.
-    // A log that is behind the sender's may lack a move, so the sender has to ask again.
-    if (isClosed
-        || (sender != null && sender.isCopyOf(status))
-        || VoterProcess.isAhead(request, voters.logEnd())) {
+    if (isClosed || (sender != null && sender.isCopyOf(status))) {
       onResponse.accept(noStatus(request));
       return;
     }
@@ -102,6 +99,8 @@ final class VoterCopyCheck {
             : voters.storedAddress(sender.nodeId(), sender.directoryId()).orElse(null);
     if (sender == null || stored == null) {
       onResponse.accept(status);
+    } else if (VoterProcess.knowsLaterAddress(request, stored, voters.logEnd())) {
+      onResponse.accept(noStatus(request)); // this node has missed a move, so the sender asks again
     } else {
       call(
           stored,
@@ -165,7 +164,8 @@ final class VoterCopyCheck {
 
   private void ask(QuorumAddress peer, QuorumAddress stored) {
     ApiMessage request = ControllerStatus.request(config.clusterId());
-    own.putIn(request, voters.logEnd());
+    // This log may have learned of a move since the check began.
+    own.putIn(request, storedAddress().orElse(stored), voters.logEnd());
     call(
         peer,
         request,

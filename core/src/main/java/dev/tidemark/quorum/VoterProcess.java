@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** A voter, and the random id of one process that runs it. */
 record VoterProcess(int nodeId, Uuid directoryId, long id) {
   private static final int NAME_BYTES = Integer.BYTES + 3 * Long.BYTES;
-  private static final int BYTES = NAME_BYTES + Integer.BYTES + Long.BYTES;
+  private static final int BYTES = NAME_BYTES + 2 * Integer.BYTES + Long.BYTES;
 
   /** The sender of a request for a {@link ControllerStatus}, if it names itself. */
   static @Nullable VoterProcess in(ApiMessage request) {
@@ -21,19 +21,26 @@ record VoterProcess(int nodeId, Uuid directoryId, long id) {
         : new VoterProcess(in.getInt(), new Uuid(in.getLong(), in.getLong()), in.getLong());
   }
 
-  /** Whether the sender's log is more up to date than this one, by Raft's rule for votes. */
-  static boolean isAhead(ApiMessage request, OffsetAndEpoch logEnd) {
+  /**
+   * Whether the sender has another stored address than {@code stored}, from a log that is more up
+   * to date than {@code logEnd} by Raft's rule for votes.
+   */
+  static boolean knowsLaterAddress(
+      ApiMessage request, QuorumAddress stored, OffsetAndEpoch logEnd) {
     ByteBuffer in = PrivateField.VOTER_PROCESS.bufferIn(request, BYTES);
-    return in != null
-        && new OffsetAndEpoch(in.getLong(NAME_BYTES + Integer.BYTES), in.getInt(NAME_BYTES))
-                .compareTo(logEnd)
-            > 0;
+    if (in == null) {
+      return false;
+    }
+    in.position(NAME_BYTES);
+    return in.getInt() != stored.text().hashCode()
+        && new OffsetAndEpoch(in.getLong(), in.getInt()).compareTo(logEnd) > 0;
   }
 
-  void putIn(ApiMessage request, OffsetAndEpoch logEnd) {
+  void putIn(ApiMessage request, QuorumAddress stored, OffsetAndEpoch logEnd) {
     ByteBuffer out = ByteBuffer.allocate(BYTES).putInt(nodeId);
     new ByteBufferAccessor(out).writeUuid(directoryId);
-    out.putLong(id).putInt(logEnd.epoch()).putLong(logEnd.offset());
+    out.putLong(id).putInt(stored.text().hashCode());
+    out.putLong(logEnd.offset()).putInt(logEnd.epoch());
     PrivateField.VOTER_PROCESS.put(request, out.array());
   }
 

@@ -121,6 +121,23 @@ class VoterCopyTest {
   }
 
   @Test
+  void aCopyThatIsAheadOfItsPeersExitsBeforeThereIsALeader() {
+    List<QuorumMember> followers = cluster.members.stream().filter(one -> one != leader).toList();
+    copy = voterOn(machine, leader.id(), "copy");
+    followers.forEach(QuorumMember::kill);
+    assertThat(cluster.append(leader, "b", 500)).isFalse();
+    leader.kill();
+    machine.disk().copyFrom(leader.machine().disk());
+    cluster.network.cut("copy", leader.host());
+
+    cluster.members.forEach(this::start);
+    start(copy);
+    cluster.scheduler.runUntil(() -> cluster.active() != null || !exits.isEmpty(), 10_000);
+
+    assertThat(exits).containsOnly("copy");
+  }
+
+  @Test
   void aCopyThatStartsWithoutANetworkExitsOnceItReachesAnyController() {
     cluster.members.forEach(member -> cluster.network.cut("copy", member.host()));
     start(copy);

@@ -263,8 +263,8 @@ public enum PrivateField {
       10_163,
       Release.FIFTH,
       "FetchRequest FetchResponse",
-      "request: int32 node id, uuid directory id, int64 process id, int32 last epoch and int64 end offset of its metadata log; response: int64 process id",
-      "With `CONTROLLER_STATUS`: a random id that tells a voter from its copy. A request with it makes the receiver call the sender's stored address, and pass on the response if another process of that voter is there. A receiver whose log is behind the sender's responds with BROKER_NOT_AVAILABLE."),
+      "request: int32 node id, uuid directory id, int64 process id, int32 `String.hashCode` of its stored `HOST:PORT`, int64 end offset and int32 last epoch of its metadata log; response: int64 process id",
+      "With `CONTROLLER_STATUS`: a random id that tells a voter from its copy. A request with it makes the receiver call the sender's stored address, and pass on the response if another process of that voter is there. A receiver that stores another address, in a log that is behind the sender's, responds with BROKER_NOT_AVAILABLE."),
 
   // --- transactions ---
   MARKER_BROKER_ID(
