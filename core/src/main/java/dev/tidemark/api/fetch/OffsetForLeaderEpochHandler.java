@@ -12,6 +12,8 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetFo
 
 /** OffsetForLeaderEpoch: where a leader epoch ends in the leader's log (KIP-101, KIP-320). */
 public final class OffsetForLeaderEpochHandler implements RequestHandler {
+  private static final short FIRST_VERSION_WITH_TAGGED_FIELDS = 4;
+
   private final PartitionRouter router;
 
   public OffsetForLeaderEpochHandler(PartitionRouter router) {
@@ -21,7 +23,7 @@ public final class OffsetForLeaderEpochHandler implements RequestHandler {
   @Override
   public void handle(Request request) {
     OffsetForLeaderEpochResponseData response = new OffsetForLeaderEpochResponseData();
-    PendingResults pending = new PendingResults(() -> request.respond(response));
+    PendingResults pending = new PendingResults(() -> respond(request, response));
     var data = request.data(OffsetForLeaderEpochRequestData.class);
     for (OffsetForLeaderTopic topic : data.topics()) {
       OffsetForLeaderTopicResult result = new OffsetForLeaderTopicResult().setTopic(topic.topic());
@@ -36,5 +38,15 @@ public final class OffsetForLeaderEpochHandler implements RequestHandler {
       response.topics().add(result);
     }
     pending.allRequested();
+  }
+
+  private static void respond(Request request, OffsetForLeaderEpochResponseData response) {
+    if (request.version() < FIRST_VERSION_WITH_TAGGED_FIELDS) {
+      // The lookup adds a private field for replicas, which these versions cannot encode.
+      for (OffsetForLeaderTopicResult topic : response.topics()) {
+        topic.partitions().forEach(partition -> partition.unknownTaggedFields().clear());
+      }
+    }
+    request.respond(response);
   }
 }
