@@ -4,9 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.logging.ConsoleHandler;
+import java.util.logging.Filter;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogManager;
+import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
 /**
@@ -22,6 +24,8 @@ public final class ServerLogging {
    * would otherwise be lost.
    */
   private static final List<Logger> HELD = new ArrayList<>();
+
+  private static final String GROUPS = "org.apache.kafka.coordinator.group.";
 
   private ServerLogging() {}
 
@@ -46,7 +50,8 @@ public final class ServerLogging {
       // consumer gets that error.
       limit("org.apache.kafka.coordinator.share.ShareCoordinatorShard", Level.OFF);
       limit("kafka.server.share", Level.SEVERE); // it warns of each record's last delivery
-      omitWarningTraces("org.apache.kafka.coordinator.group.GroupMetadataManager");
+      filter(GROUPS + "GroupMetadataManager", ServerLogging::omitWarningTrace);
+      filter(GROUPS + "GroupCoordinatorService", new ShareGroupLogFilter());
       limitLinkClients();
     }
   }
@@ -100,16 +105,17 @@ public final class ServerLogging {
     HELD.add(logger);
   }
 
-  private static void omitWarningTraces(String name) {
+  private static void filter(String name, Filter filter) {
     Logger logger = Logger.getLogger(name);
-    logger.setFilter(
-        line -> {
-          if (!line.getLevel().equals(Level.SEVERE)) {
-            line.setThrown(null);
-          }
-          return true;
-        });
+    logger.setFilter(filter);
     HELD.add(logger);
+  }
+
+  private static boolean omitWarningTrace(LogRecord line) {
+    if (!line.getLevel().equals(Level.SEVERE)) {
+      line.setThrown(null);
+    }
+    return true;
   }
 
   private static Level level(Level defaultLevel) {

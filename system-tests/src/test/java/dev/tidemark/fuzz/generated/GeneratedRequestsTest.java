@@ -31,12 +31,13 @@ class GeneratedRequestsTest {
   }
 
   /**
-   * Regressions: share state requests without topics or partitions, and the buffers that a
-   * coordinator keeps for each partition. A new API changes what each seed sends.
+   * Regressions: share state requests without topics or partitions, the buffers that a coordinator
+   * keeps for each partition, and errors in the log for requests about share groups. A new API
+   * changes what each seed sends.
    */
   @Tag("nightly")
   @ParameterizedTest
-  @ValueSource(longs = {810_081, 820_028, 820_080, 830_253, 840_329})
+  @ValueSource(longs = {1_967, 2_002, 2_005, 810_081, 820_028, 820_080, 830_253, 840_329})
   void episodesThatOnceFoundABugPass(long seed, @TempDir Path directory) throws Exception {
     run(directory, seed, 1);
   }
