@@ -271,6 +271,7 @@ class LauncherIT {
         .filteredOn(flag -> flag.matches("-XX:\\+Use\\w+GC"))
         .containsExactly("-XX:+Use" + collector + "GC");
     assertThat(flags.contains("-Xmn")).isEqualTo(collector.equals("Serial"));
+    assertThat(flags.contains("-XX:MaxInlineLevel")).isEqualTo(heap.contains("-Xmx512m"));
   }
 
   private Ran run(Map<String, String> environment) throws Exception {
