@@ -435,6 +435,7 @@ public final class PartitionLeader extends PartitionReplica {
         log().logEndOffset(),
         acknowledgement);
     if (!waitingForForcedSync.isEmpty()) {
+      context().writeBack().onMarkerSync();
       log()
           .status()
           .guard(

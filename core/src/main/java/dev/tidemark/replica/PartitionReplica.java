@@ -157,6 +157,16 @@ public abstract sealed class PartitionReplica implements AutoCloseable
     if (context.writeBack().isStep(bytesSinceWriteBack)) {
       bytesSinceWriteBack = 0;
       context.timers().schedule(0, this::onGrown);
+    } else if (context
+        .writeBack()
+        .endsSmallStep(bytesSinceWriteBack - bytes, bytesSinceWriteBack)) {
+      context.timers().schedule(0, this::onSmallStep);
+    }
+  }
+
+  private void onSmallStep() {
+    if (!stopped && !hasSyncedInStep) {
+      context.writeBack().trySmallStep(this);
     }
   }
 

@@ -55,7 +55,7 @@ public record ReplicaContext(
         contacts,
         lostTailMaxBytes,
         ReplicaRepairs.NONE,
-        new WriteBack(0),
+        new WriteBack(0, clock),
         new CutHold());
   }
 }

@@ -136,7 +136,7 @@ public final class Replication {
         contacts,
         config.lostTailMaxBytes(),
         repairs,
-        new WriteBack(config.writeBackBytes()),
+        new WriteBack(config.writeBackBytes(), shard.clock()),
         cutHold);
   }
 

@@ -29,6 +29,8 @@ public enum Probe {
   JOURNAL_FAILS,
   /** A follower that copies a backlog pauses until its disk has caught up. */
   CATCH_UP_AWAITS_DISK,
+  /** A log is flushed before it has grown by a write-back step, because transactions commit. */
+  TXN_SMALL_WRITE_BACK_STEP,
   /** The shard completes a roll, because it cannot wait for the background. */
   ROLL_FINISHED_ON_SHARD,
   /** A truncation removes whole segments. */

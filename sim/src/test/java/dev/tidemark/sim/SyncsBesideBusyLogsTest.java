@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
@@ -28,6 +30,53 @@ class SyncsBesideBusyLogsTest {
   @Test
   void aTransactionDoesNotWaitForWriteBack() throws IOException {
     assertThat(longestCommitMs(Map.of())).isLessThan(3 * longestCommitMs(NO_WRITE_BACK) / 2);
+  }
+
+  @Test
+  void writeBackTakesSmallStepsOnlyBesideTransactions() throws IOException {
+    start(Map.of(), 0);
+    cluster.create("other", ONE);
+    var producer = startTransactions("other");
+    assertThat(largestSyncBytes(1, () -> commit(producer, "other")))
+        .isBetween(1_000_000L, 1_200_000L);
+    cluster.runForMs(60_000);
+    largestSyncBytes(1, () -> {}); // completes the step that has begun
+    assertThat(largestSyncBytes(1, () -> {})).isGreaterThan(8_000_000);
+  }
+
+  @Test
+  void aDiskWithSlowSyncsGoesBackToFullSteps() throws IOException {
+    start(Map.of(), 0);
+    cluster.create("other", ONE);
+    var producer = startTransactions("other");
+    largestSyncBytes(20, () -> commit(producer, "other"));
+    assertThat(largestSyncBytes(20, () -> commit(producer, "other"))).isGreaterThan(6_000_000);
+  }
+
+  @Test
+  void smallStepsDoNotQueue() throws IOException {
+    start(Map.of("tidemark.log.writeback.bytes", "80000"), 0);
+    List<String> topics = IntStream.range(0, 8).mapToObj(i -> "busy" + i).toList();
+    topics.forEach(topic -> cluster.create(topic, ONE));
+    startTransactions("busy");
+    topics.forEach(topic -> write(topic, 10_000));
+    cluster.runForMs(1_000);
+    assertThat(topics)
+        .filteredOn(topic -> cluster.leader(1, topic).log().syncs().syncedEndOffset() > 0)
+        .hasSizeBetween(1, 4);
+  }
+
+  private long largestSyncBytes(long syncMs, Runnable besideWrites) {
+    AtomicLong largest = new AtomicLong();
+    cluster
+        .faults(1)
+        .syncCost(
+            bytes -> {
+              largest.accumulateAndGet(bytes, Math::max);
+              cluster.cluster().scheduler.spend(syncMs * 1_000_000);
+            });
+    longestBesideWritesMs(100_000, besideWrites);
+    return largest.get();
   }
 
   private void start(Map<String, String> settings, int syncedTopics) throws IOException {
@@ -65,19 +114,24 @@ class SyncsBesideBusyLogsTest {
 
   private long longestCommitMs(Map<String, String> settings) throws IOException {
     start(settings, 0);
+    var producer = startTransactions("busy");
+    return longestBesideWritesMs(100_000, () -> commit(producer, "busy"));
+  }
+
+  private InitProducerIdResponseData startTransactions(String topic) {
     cluster.create(Topic.TRANSACTION_STATE_TOPIC_NAME, ONE);
     cluster.runForMs(2_000);
     var producer = EmptyTransactions.initProducer(cluster);
     for (int warmUp = 0; warmUp < 4; warmUp++) {
-      commit(producer);
+      commit(producer, topic);
       cluster.runForMs(100);
     }
-    return longestBesideWritesMs(100_000, () -> commit(producer));
+    return producer;
   }
 
-  private void commit(InitProducerIdResponseData producer) {
-    EmptyTransactions.addPartition(cluster, producer, "busy");
-    long end = cluster.endOffset(1, "busy");
+  private void commit(InitProducerIdResponseData producer, String topic) {
+    EmptyTransactions.addPartition(cluster, producer, topic);
+    long end = cluster.endOffset(1, topic);
     var request =
         new EndTxnRequestData()
             .setTransactionalId("id")
@@ -85,6 +139,6 @@ class SyncsBesideBusyLogsTest {
             .setProducerEpoch(producer.producerEpoch())
             .setCommitted(true);
     cluster.awaitResult(cluster.send(1, ApiKeys.END_TXN, (short) 3, request, any -> any));
-    cluster.await(() -> cluster.leader(1, "busy").log().syncs().durableEndOffset() > end);
+    cluster.await(() -> cluster.leader(1, topic).log().syncs().durableEndOffset() > end);
   }
 }
