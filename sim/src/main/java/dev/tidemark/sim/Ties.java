@@ -76,11 +76,11 @@ final class Ties {
 
   /** Whether the replicas' files hold two values of the record, with equally many votes. */
   private boolean isTied() {
-    Map<ByteBuffer, List<PartitionReplica>> byValue = new LinkedHashMap<>();
+    Map<Content, List<PartitionReplica>> byValue = new LinkedHashMap<>();
     for (int id : state.get().replicas) {
       NodeInsight insight = cluster.node(id).insight();
       PartitionReplica replica = insight == null ? null : insight.replica(topic, 0);
-      ByteBuffer value = storedValue(cluster.node(id));
+      Content value = storedValue(cluster.node(id));
       if (replica == null || value == null) {
         return false;
       }
@@ -107,12 +107,16 @@ final class Ties {
         .count();
   }
 
-  private @Nullable ByteBuffer storedValue(ClusterNode node) {
+  /** A forgery changes the last header of a record that has headers. */
+  private record Content(ByteBuffer value, List<StoredRecords.StoredHeader> headers) {}
+
+  private @Nullable Content storedValue(ClusterNode node) {
     try {
       for (StoredRecords.Stored record :
           StoredRecords.of(ReplicaLog.read(node.logDirOf(topic + "-0"), topic, 0))) {
         if (record.offset() == forgedOffset) {
-          return record.value();
+          ByteBuffer value = record.value();
+          return value == null ? null : new Content(value, record.headers());
         }
       }
       return null;

@@ -17,8 +17,8 @@ public final class Forgery {
   private Forgery() {}
 
   /**
-   * Changes the last byte of the last value in the batch that ends at {@code offset}. Returns false
-   * if there is no such batch or value.
+   * Changes one byte of the last value, or of its last header, in the batch that ends at {@code
+   * offset}. Returns false if there is no such batch or value.
    */
   public static boolean forge(ClusterNode node, String dirName, long offset) throws IOException {
     Directory dir = node.directoryOf(dirName);
