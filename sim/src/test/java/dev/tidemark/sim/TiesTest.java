@@ -1,5 +1,6 @@
 package dev.tidemark.sim;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.repair.compare.ReplicaDifference;
@@ -9,12 +10,21 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The simulated operator breaks a tie between replicas, and nothing else. */
 class TiesTest {
   private static final long FORGED_OFFSET = 2;
+  private static final Header[] NO_HEADERS = {};
+  private static final Header[] ONE_HEADER = {new RecordHeader("trace", "abc".getBytes(UTF_8))};
 
   private final ClusterDriver driver =
       new ClusterDriver(
@@ -28,10 +38,12 @@ class TiesTest {
 
   TiesTest() throws IOException {}
 
-  private void start(Integer... replicas) {
+  private void start(Header[] headers, Integer... replicas) {
     driver.create("t", List.of(replicas), "retention.ms", "-1", "min.insync.replicas", "1");
     for (int i = 0; i < 5; i++) {
-      assertThat(driver.produceAll(1, "t", "value")).isEqualTo(Errors.NONE);
+      SimpleRecord record = new SimpleRecord(0, null, "value".getBytes(UTF_8), headers);
+      assertThat(driver.produceAll(1, "t", MemoryRecords.withRecords(Compression.NONE, record)))
+          .isEqualTo(Errors.NONE);
     }
     driver.runForMs(2_000);
   }
@@ -58,9 +70,10 @@ class TiesTest {
                 .anyMatch(one -> one.state() == ReplicaDifference.State.NO_MAJORITY));
   }
 
-  @Test
-  void aFollowerThatDiffersFromTheLeaderAndItsCopyIsReplaced() throws IOException {
-    start(1, 2);
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFollowerThatDiffersFromTheLeaderAndItsCopyIsReplaced(boolean inAHeader) throws IOException {
+    start(inAHeader ? ONE_HEADER : NO_HEADERS, 1, 2);
     ByteBuffer intact = log(1);
     driver.reassign("t", List.of(1, 2, 3));
     driver.await(() -> driver.isr("t").contains(3));
@@ -77,7 +90,7 @@ class TiesTest {
   /** The leader reports no majority, since it cannot ask the third replica. */
   @Test
   void aDisputeThatTwoOriginalsCouldDecideIsLeftToTheBrokers() throws IOException {
-    start(1, 2, 3);
+    start(NO_HEADERS, 1, 2, 3);
     driver.broker(3).kill();
     forge(2);
     awaitNoMajority();
