@@ -30,6 +30,7 @@ import dev.tidemark.protocol.field.SessionTimeoutField;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.common.message.BrokerHeartbeatResponseData;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
@@ -606,7 +607,10 @@ final class ClusterControl {
 
     @Override
     public void fail(Throwable cause) {
-      LOG.warn("A controller operation failed: {}", cause.getMessage());
+      // A change of leader is routine, and the next active controller takes over the work.
+      if (!(cause instanceof NotControllerException)) {
+        LOG.warn("A controller operation failed: {}", cause.getMessage());
+      }
     }
   }
 

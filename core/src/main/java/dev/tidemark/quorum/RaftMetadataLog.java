@@ -268,7 +268,7 @@ public final class RaftMetadataLog implements MetadataLog {
   public void append(List<ApiMessageAndVersion> records, Reply<Long> reply) {
     RaftNode current = node;
     if (current == null) {
-      reply.fail(unavailable());
+      reply.fail(closed ? new NotControllerException("This node is stopping") : unavailable());
       return;
     }
     if (!leadership.isActive()) {

@@ -26,6 +26,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.metadata.TopicRecord;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.jspecify.annotations.Nullable;
@@ -139,6 +140,15 @@ class SingleRaftVoterTest {
     assertThat(next.topics).containsExactly("a", "b");
     assertThat(next.heard).last().returns(true, Leadership::isActive);
     assertThat(next.log.state().leaderEpoch()).isGreaterThan(1);
+  }
+
+  @Test
+  void anAppendAfterCloseFailsWithNotController() throws IOException {
+    format();
+    Incarnation life = new Incarnation();
+    life.log.resign();
+    life.log.close();
+    assertThat(life.append("a")).isInstanceOf(NotControllerException.class);
   }
 
   @Test

@@ -49,7 +49,7 @@ public final class ReturningNode {
               + "|cannot (be )?(read|replay|parse)|from (their|its) start|was copied|left alone"
               + "|unexpected end|files are missing)");
 
-  /** An active controller may log this error while it shuts down, also in release 0.3.0. */
+  /** Release 0.3.0 may log this error while an active controller shuts down. */
   private static final String CLOSED_LOG = "The metadata log is not open";
 
   /** Release 0.3.0 logs this error if its periodic check meets an ordinary election. */
@@ -114,7 +114,8 @@ public final class ReturningNode {
     String log = log();
     assertThat(log.lines())
         .as("complaints of node %d", node.id())
-        .filteredOn(line -> COMPLAINT.matcher(line).find() && !line.contains(CLOSED_LOG))
+        .filteredOn(line -> COMPLAINT.matcher(line).find())
+        .filteredOn(line -> !(isLastRelease && line.contains(CLOSED_LOG)))
         .filteredOn(line -> !(isLastRelease && line.contains(IN_ELECTION)))
         .filteredOn(line -> !followsInterruptedCompaction(line, log))
         .isEmpty();
