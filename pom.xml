@@ -34,7 +34,7 @@
 
   <!-- All versions are set here. -->
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
@@ -44,74 +44,75 @@
     <kafka2.version>2.8.2</kafka2.version>
     <netty4.1.version>4.1.118.Final</netty4.1.version>
     <jackson2.17.version>2.17.2</jackson2.17.version>
-    <jackson.version>2.21.7</jackson.version>
-    <re2j.version>1.8</re2j.version>
+    <jackson.version>2.23.1</jackson.version>
+    <re2j.version>1.9</re2j.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <!-- The version that Netty's parent POM names. -->
-    <netty-tcnative.version>2.0.84.Final</netty-tcnative.version>
+    <netty-tcnative.version>2.0.86.Final</netty-tcnative.version>
     <prometheus.version>1.10.0</prometheus.version>
     <uplot.version>1.6.30</uplot.version>
-    <jose4j.version>0.9.6</jose4j.version>
+    <jose4j.version>0.9.7</jose4j.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <snappy.version>1.1.10.12</snappy.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
+    <snappy.version>1.1.10.13</snappy.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
     <picocli.version>4.7.7</picocli.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <avro.version>1.12.2</avro.version>
     <wire.version>7.2.2</wire.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <common-protos.version>2.63.2</common-protos.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <common-protos.version>2.85.0</common-protos.version>
     <gson.version>2.15.0</gson.version>
-    <pcollections.version>4.0.2</pcollections.version>
+    <pcollections.version>5.0.0</pcollections.version>
+    <!-- Version 3 needs Jackson 3, and Kafka's libraries need Jackson 2. -->
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
 
-    <junit.version>5.14.4</junit.version>
-    <junit6.version>6.0.3</junit6.version>
-    <byte-buddy-agent.version>1.18.14</byte-buddy-agent.version>
-    <spotbugs-annotations.version>4.9.8</spotbugs-annotations.version>
+    <junit.version>6.1.3</junit.version>
+    <junit5.version>5.14.5</junit5.version>
+    <byte-buddy-agent.version>1.18.18</byte-buddy-agent.version>
+    <spotbugs-annotations.version>4.10.5</spotbugs-annotations.version>
     <junit4.version>4.13.2</junit4.version>
-    <spring-boot.version>4.1.0</spring-boot.version>
-    <spring-kafka.version>4.1.0</spring-kafka.version>
-    <spring.version>7.0.8</spring.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <spring-kafka.version>4.2.1</spring-kafka.version>
+    <spring.version>7.1.1</spring.version>
     <assertj.version>3.27.7</assertj.version>
-    <h2.version>2.3.232</h2.version>
-    <asm.version>9.9.1</asm.version>
-    <archunit.version>1.5.0</archunit.version>
+    <h2.version>2.6.260</h2.version>
+    <asm.version>9.11.1</asm.version>
+    <archunit.version>1.5.1</archunit.version>
     <swagger-parser.version>2.1.49</swagger-parser.version>
     <jimfs.version>1.3.2</jimfs.version>
     <jazzer.version>0.30.0</jazzer.version>
     <lincheck.version>3.7</lincheck.version>
     <jmh.version>1.37</jmh.version>
-    <commons-validator.version>1.10.1</commons-validator.version>
-    <log4j.version>2.25.5</log4j.version>
+    <commons-validator.version>1.11.0</commons-validator.version>
+    <log4j.version>2.26.1</log4j.version>
 
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <google-java-format.version>1.28.0</google-java-format.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
 
-    <build-helper-plugin.version>3.6.1</build-helper-plugin.version>
+    <build-helper-plugin.version>3.9.1</build-helper-plugin.version>
     <clean-plugin.version>3.5.0</clean-plugin.version>
-    <compiler-plugin.version>3.14.0</compiler-plugin.version>
-    <surefire-plugin.version>3.5.4</surefire-plugin.version>
-    <failsafe-plugin.version>3.5.4</failsafe-plugin.version>
+    <compiler-plugin.version>3.16.0</compiler-plugin.version>
+    <surefire-plugin.version>3.7.0</surefire-plugin.version>
+    <failsafe-plugin.version>3.7.0</failsafe-plugin.version>
     <jar-plugin.version>3.5.1</jar-plugin.version>
-    <assembly-plugin.version>3.7.1</assembly-plugin.version>
-    <dependency-plugin.version>3.9.0</dependency-plugin.version>
-    <enforcer-plugin.version>3.6.2</enforcer-plugin.version>
-    <exec-plugin.version>3.6.3</exec-plugin.version>
-    <japicmp-plugin.version>0.25.6</japicmp-plugin.version>
+    <assembly-plugin.version>3.8.0</assembly-plugin.version>
+    <dependency-plugin.version>3.11.0</dependency-plugin.version>
+    <enforcer-plugin.version>3.8.0</enforcer-plugin.version>
+    <exec-plugin.version>3.8.1</exec-plugin.version>
+    <japicmp-plugin.version>1.1.0</japicmp-plugin.version>
     <cyclonedx-plugin.version>2.9.3</cyclonedx-plugin.version>
     <jdeb.version>1.15</jdeb.version>
-    <jib.version>3.5.2</jib.version>
-    <source-plugin.version>3.3.1</source-plugin.version>
-    <javadoc-plugin.version>3.11.2</javadoc-plugin.version>
-    <install-plugin.version>3.1.4</install-plugin.version>
-    <resources-plugin.version>3.3.1</resources-plugin.version>
-    <spotless-plugin.version>3.8.0</spotless-plugin.version>
-    <jacoco-plugin.version>0.8.15</jacoco-plugin.version>
+    <jib.version>3.5.4</jib.version>
+    <source-plugin.version>3.5.0</source-plugin.version>
+    <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
+    <install-plugin.version>3.2.0</install-plugin.version>
+    <resources-plugin.version>3.5.0</resources-plugin.version>
+    <spotless-plugin.version>3.12.0</spotless-plugin.version>
+    <jacoco-plugin.version>0.8.16</jacoco-plugin.version>
     <!-- Flags for the test JVMs, e.g. -Dsurefire.extra=-Dtidemark.seed=7 on the command line. -->
     <surefire.extra/>
     <!-- How long the tests with random input run; the profile nightly raises all of it. -->
@@ -298,7 +299,8 @@
       <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-test</artifactId><version>${spring-boot.version}</version></dependency>
       <dependency><groupId>org.springframework</groupId><artifactId>spring-test</artifactId><version>${spring.version}</version></dependency>
       <dependency><groupId>org.ow2.asm</groupId><artifactId>asm-tree</artifactId><version>${asm.version}</version></dependency>
-      <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
+      <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit.version}</version></dependency>
+      <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit6</artifactId><version>${archunit.version}</version></dependency>
       <dependency><groupId>com.google.jimfs</groupId><artifactId>jimfs</artifactId><version>${jimfs.version}</version></dependency>
       <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><version>${jazzer.version}</version></dependency>
       <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-api</artifactId><version>${jazzer.version}</version></dependency>
@@ -466,9 +468,13 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
-                  <message>Tidemark builds with JDK 17 or newer: set JAVA_HOME to one.</message>
+                  <version>[25,)</version>
+                  <message>Tidemark builds with JDK 25 or newer: set JAVA_HOME to one.</message>
                 </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                  <message>Tidemark builds with Maven 3.10 or newer: put one first on the PATH.</message>
+                </requireMavenVersion>
               </rules>
             </configuration>
           </execution>
@@ -515,7 +521,7 @@
   <profiles>
     <!--
       The static checks, which are too slow for the default build. CI runs them. Error Prone and the formatter use the compiler's
-      internals, and are tested with JDK 17 to 25.
+      internals, and are tested with JDK 25.
     -->
     <profile>
       <id>lint</id>

@@ -8,6 +8,9 @@ updates:
       # The core builds on Kafka's internal classes, so an upgrade follows core/src/main/kafka/README.md.
       - dependency-name: org.apache.kafka:*
         update-types: [version-update:semver-major, version-update:semver-minor]
+      # Version 3 needs Jackson 3.
+      - dependency-name: com.networknt:json-schema-validator
+        update-types: [version-update:semver-major]
     groups:
       libraries:
         patterns: ['*']

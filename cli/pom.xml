@@ -40,11 +40,10 @@
       <scope>runtime</scope>
       <classifier>linux-aarch_64</classifier>
     </dependency>
-    <!-- The server's module has the client for buckets, but leaves the SDK to the distribution. -->
+    <!-- The server's module has the client for buckets, but leaves the SDK to the distribution. javac reads that client's private signatures too. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>s3</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
@@ -64,7 +63,7 @@
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
+      <artifactId>archunit</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -10,11 +10,6 @@
   <name>Tidemark examples</name>
   <description>Tests of applications with the testkit, for docs/develop/testing.md; not released</description>
 
-  <properties>
-    <!-- What Spring Boot wants. The testkit's own tests run with JUnit 5. -->
-    <junit.version>${junit6.version}</junit.version>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.tidemark</groupId>

@@ -67,7 +67,7 @@
                   <type>directory</type>
                   <src>${distribution.target}/dist</src>
                   <!-- A class archive fits one JDK and path, so the service makes its own. -->
-                  <excludes>bin/**,config/**,lib/*.jsa,lib/*.aot,lib/archive.place</excludes>
+                  <excludes>bin/**,config/**,lib/*.aot</excludes>
                   <mapper><type>perm</type><prefix>/usr/share/tidemark</prefix></mapper>
                 </data>
                 <data>

@@ -13,7 +13,7 @@
     <jar.skipIfEmpty>true</jar.skipIfEmpty>
     <maven.install.skip>true</maven.install.skip>
     <!-- Once this is kafka.version, FileSource can drop its subclasses. -->
-    <connect-file.version>4.3.1</connect-file.version>
+    <connect-file.version>4.3.2</connect-file.version>
   </properties>
 
   <dependencies>
@@ -113,7 +113,7 @@
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
+      <artifactId>archunit</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

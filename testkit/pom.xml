@@ -9,6 +9,11 @@
   <artifactId>tidemark-testkit</artifactId>
   <name>Tidemark testkit</name>
 
+  <properties>
+    <!-- It serves JUnit 5 and 6, so it is compiled against the older one. The examples run it with the newer. -->
+    <junit.version>${junit5.version}</junit.version>
+  </properties>
+
   <dependencies>
     <!-- The engine is packed into the jar under a prefix, so nobody who uses the testkit gets it as a dependency. -->
     <dependency>
@@ -64,7 +69,7 @@
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
+      <artifactId>archunit</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -338,15 +343,15 @@
     <profile>
       <id>jdk-too-old</id>
       <activation>
-        <jdk>(,17)</jdk>
+        <jdk>(,25)</jdk>
         <!-- Not a negated name: Gradle activates every such profile and ignores the JDK. -->
         <property><name>tidemark.toolchain</name><value>!true</value></property>
       </activation>
       <dependencies>
         <dependency>
           <groupId>dev.tidemark</groupId>
-          <artifactId>testkit-needs-jdk-17-or-newer-set-JAVA_HOME</artifactId>
-          <version>17</version>
+          <artifactId>testkit-needs-jdk-25-or-newer-set-JAVA_HOME</artifactId>
+          <version>25</version>
         </dependency>
       </dependencies>
     </profile>

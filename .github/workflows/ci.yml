@@ -49,33 +49,32 @@ jobs:
       image: debian:bookworm
       options: --privileged --init --volume /dev:/dev
     steps:
-      - name: Install a JDK and Maven
+      - name: Install the base tools
         run: |
           apt-get update -q
-          apt-get install -y -q --no-install-recommends bzip2 ca-certificates git maven openjdk-17-jdk-headless procps python3
+          apt-get install -y -q --no-install-recommends bzip2 ca-certificates git maven procps python3
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # the upgrade tests build earlier releases, and the commit count chooses the slice
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
           micromamba-binary-path: /usr/local/bin/micromamba
-      - uses: actions/setup-java@v5 # the slice jdk25 finds it through JAVA_HOME_25_X64
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: 25
+      - run: .ci/install-maven "$RUNNER_TEMP" >>"$GITHUB_PATH"
       - name: Test
         env:
           PART: ${{ matrix.part }}
           TIDEMARK_IN_CONTAINER: 1 # it cannot run Kubernetes, systemd or Docker, so those slices only say so
         run: |
           export HOME=/root # where Maven has its repository
-          export JAVA_HOME=/usr/lib/jvm/java-17-openjdk-amd64
-          export PATH=$JAVA_HOME/bin:$PATH
           git config --global --add safe.directory "$PWD"
           if [ "$PART" = run ]; then
             .ci/run
@@ -94,6 +93,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
+      - run: .ci/install-maven "$RUNNER_TEMP" >>"$GITHUB_PATH"
       - run: mvn -B verify

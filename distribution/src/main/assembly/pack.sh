@@ -6,7 +6,7 @@ target=$(CDPATH='' cd -- "$1" && pwd -P)
 name=tidemark-$2
 jdk=$3
 cd "$target"
-rm -f "$name.tar.gz" built dist/lib/*.jsa dist/lib/*.aot dist/lib/archive.place
+rm -f "$name.tar.gz" built dist/lib/*.aot
 
 # Nothing of the building machine may reach the tarball: not its time, umask, user, locale or options.
 unset GZIP TAR_OPTIONS

@@ -47,14 +47,13 @@ public final class Bench implements Callable<Integer> {
   CommandLine commandLine() {
     return new CommandLine(this)
         .addSubcommand(Scripts.commandLine())
-        .setExecutionExceptionHandler(
-            (error, command, parsed) -> {
-              if (!(error instanceof IOException)) {
-                throw error;
-              }
-              command.getErr().println("bench: " + error.getMessage());
-              return 1;
-            });
+        .setExecutionExceptionHandler((error, command, parsed) -> {
+          if (!(error instanceof IOException)) {
+            throw error;
+          }
+          command.getErr().println("bench: " + error.getMessage());
+          return 1;
+        });
   }
 
   @Override
@@ -73,9 +72,8 @@ public final class Bench implements Callable<Integer> {
           workload.runsOnKafka() ? "also on Kafka" : "Tidemark only",
           workload.method());
     }
-    Catalog.SETS.forEach(
-        (name, members) ->
-            System.out.printf("%s (a set)%n    %s%n", name, String.join(", ", members)));
+    Catalog.SETS.forEach((name, members) ->
+        System.out.printf("%s (a set)%n    %s%n", name, String.join(", ", members)));
   }
 
   @Command(name = "report", description = "Prints a saved JSON report as Markdown.")

@@ -69,19 +69,17 @@ public final class Tidemark {
       return null;
     }
     List<String> rest = args.subList(1, args.size());
-    switch (args.get(0)) {
+    return switch (args.get(0)) {
       case "dev" -> {
         DevOptions options = DevOptions.parsePlain(rest);
-        return options == null ? null : DevRun.run(options);
+        yield options == null ? null : DevRun.run(options);
       }
       case "server" -> {
         ServerOptions options = ServerOptions.parsePlain(rest);
-        return options == null ? null : ServerRun.run(options);
+        yield options == null ? null : ServerRun.run(options);
       }
-      default -> {
-        return null;
-      }
-    }
+      default -> null;
+    };
   }
 
   private static int runParsed(List<String> args) {
@@ -103,18 +101,16 @@ public final class Tidemark {
     line.setExpandAtFiles(false);
     line.setCaseInsensitiveEnumValuesAllowed(true);
     line.setUsageHelpAutoWidth(true);
-    line.setParameterExceptionHandler(
-        (error, unused) -> {
-          System.err.println(
-              "tidemark: "
-                  + TextTable.escape(usageErrorText(error))
-                  + "; see '"
-                  + error.getCommandLine().getCommandSpec().qualifiedName()
-                  + " --help'");
-          return ExitCodes.USAGE;
-        });
-    line.setExecutionExceptionHandler(
-        (failure, command, unused) -> report(explained(command, failure)));
+    line.setParameterExceptionHandler((error, _) -> {
+      System.err.println(
+          "tidemark: "
+              + TextTable.escape(usageErrorText(error))
+              + "; see '"
+              + error.getCommandLine().getCommandSpec().qualifiedName()
+              + " --help'");
+      return ExitCodes.USAGE;
+    });
+    line.setExecutionExceptionHandler((failure, command, _) -> report(explained(command, failure)));
     return line.execute(args.toArray(new String[0]));
   }
 

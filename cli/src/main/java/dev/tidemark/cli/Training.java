@@ -34,8 +34,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 /**
  * The training run for the JVM's class archive: starts brokers and clients once, so that their
  * classes are loaded. It runs when Tidemark is packaged, and once more for each different JDK that
- * it is used with. On Java 25 the archive also stores method profiles (JEP 515). {@code --load}
- * sends enough traffic to collect those profiles, so that later runs compile hot code early.
+ * it is used with. The archive also stores method profiles (JEP 515). {@code --load} sends enough
+ * traffic to collect those profiles, so that later runs compile hot code early.
  */
 final class Training {
   private static final String TOPIC = "training";
@@ -104,7 +104,7 @@ final class Training {
       broker.stop();
     }
     FileDirectory.deleteAll(dir);
-    int unused = Tidemark.run(List.of("--help"));
+    int _ = Tidemark.run(List.of("--help"));
   }
 
   private static void roundTrip(String bootstrap, short replicationFactor, boolean load)

@@ -111,11 +111,10 @@ class AbsentNodesTest {
     JsonNode document = new ObjectMapper().readTree(json.out());
     assertThat(document.get("lostTails")).isEmpty();
     assertThat(document.get("missing"))
-        .anySatisfy(
-            one -> {
-              assertThat(one.get("broker").asInt()).isEqualTo(3);
-              assertThat(one.get("why").asText()).startsWith("broker 3 at ");
-            });
+        .anySatisfy(one -> {
+          assertThat(one.get("broker").asInt()).isEqualTo(3);
+          assertThat(one.get("why").asText()).startsWith("broker 3 at ");
+        });
     assertThat(json.err()).contains("Incomplete list: broker 3 at ");
   }
 

@@ -152,7 +152,7 @@ class EverydayUseTest {
       producer.initTransactions();
       for (String value : List.of("a", "b", "c", "aborted", "aborted", "aborted", "d")) {
         producer.beginTransaction();
-        var unused = producer.send(new ProducerRecord<>("ledger", value));
+        var _ = producer.send(new ProducerRecord<>("ledger", value));
         producer.flush();
         if (value.equals("aborted")) {
           producer.abortTransaction();
@@ -161,7 +161,7 @@ class EverydayUseTest {
         }
       }
       producer.beginTransaction(); // its first write waits for the last marker
-      var unused = producer.send(new ProducerRecord<>("ledger", "aborted"));
+      var _ = producer.send(new ProducerRecord<>("ledger", "aborted"));
       producer.flush();
       producer.abortTransaction();
     }
@@ -215,10 +215,8 @@ class EverydayUseTest {
     output("topic create keyed -p 1 --config cleanup.policy=compact");
     String lines =
         IntStream.rangeClosed(1, 5_000)
-            .mapToObj(
-                i ->
-                    "{\"key\":%s,\"value\":\"%d\"}\n"
-                        .formatted(i == 2_000 ? null : "\"" + i + "\"", i))
+            .mapToObj(i ->
+                "{\"key\":%s,\"value\":\"%d\"}\n".formatted(i == 2_000 ? null : "\"" + i + "\"", i))
             .collect(Collectors.joining());
 
     CommandUnderTest failed = run(lines, "produce keyed --format json");

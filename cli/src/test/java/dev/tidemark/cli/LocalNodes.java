@@ -124,15 +124,13 @@ public final class LocalNodes implements AutoCloseable {
     Arrays.stream(ids).forEach(this::config);
     CompletableFuture.allOf(
             Arrays.stream(ids)
-                .mapToObj(
-                    id ->
-                        ClusterCalls.async(
-                            () ->
-                                running.put(
-                                    id,
-                                    BrokerProcess.start(
-                                        JoiningStart.prepare(config(id), List.of()),
-                                        id <= voters ? format : format.withScram(List.of())))))
+                .mapToObj(id ->
+                    ClusterCalls.async(() ->
+                        running.put(
+                            id,
+                            BrokerProcess.start(
+                                JoiningStart.prepare(config(id), List.of()),
+                                id <= voters ? format : format.withScram(List.of())))))
                 .toArray(CompletableFuture<?>[]::new))
         .join();
   }

@@ -116,7 +116,7 @@ class StartLinesTest {
   @Test
   void aStartAfterACleanShutdownLogsLittleAndNoRecovery() throws Exception {
     configure();
-    List<String> unused = startAndStop(true, "is ready");
+    List<String> _ = startAndStop(true, "is ready");
     List<String> lines = startAndStop(true, "Loaded the groups of 50 partitions");
     assertThat(lines).noneMatch(line -> line.contains("Recovering")).hasSizeLessThan(11);
     assertThat(lines).anyMatch(line -> line.contains("Loaded 51 logs in "));

@@ -25,19 +25,17 @@ final class HedgedRequest {
     CompletableFuture<T> first = new CompletableFuture<>();
     for (long waitMs = FIRST_WAIT_MS; ; waitMs = Math.min(2 * waitMs, MAX_WAIT_MS)) {
       deadline.check(awaited);
-      var unused =
+      var _ =
           request
               .apply((int) deadline.remainingMs())
-              .whenComplete(
-                  (value, error) -> {
-                    Throwable cause =
-                        error instanceof CompletionException ? error.getCause() : error;
-                    if (cause == null) {
-                      first.complete(value);
-                    } else if (!(cause instanceof TimeoutException)) {
-                      first.completeExceptionally(cause);
-                    }
-                  });
+              .whenComplete((value, error) -> {
+                Throwable cause = error instanceof CompletionException ? error.getCause() : error;
+                if (cause == null) {
+                  first.complete(value);
+                } else if (!(cause instanceof TimeoutException)) {
+                  first.completeExceptionally(cause);
+                }
+              });
       T response = deadline.poll(first, waitMs);
       if (response != null) {
         return response;

@@ -19,10 +19,9 @@ record Page(
   boolean proves(Token token) {
     return (last.leaderEpoch() == token.leaderEpoch() && last.offset() >= token.offset())
         || records.stream()
-            .anyMatch(
-                record ->
-                    record.offset() >= token.offset()
-                        && record.leaderEpoch().orElse(-1) == token.leaderEpoch());
+            .anyMatch(record ->
+                record.offset() >= token.offset()
+                    && record.leaderEpoch().orElse(-1) == token.leaderEpoch());
   }
 
   /**

@@ -92,14 +92,12 @@ final class PartitionReader {
     Uuid topicId = topics.id(read.partition(), read.deadline());
     List<Token> tokens =
         read.tokens().stream()
-            .map(
-                token ->
-                    token.topicId().equals(topicId)
-                            || !topics.hasOrigin(
-                                read.partition().topic(), topicId, token.topicId(), read.deadline())
-                        ? token
-                        : new Token(
-                            topicId, token.partition(), token.offset(), token.leaderEpoch()))
+            .map(token ->
+                token.topicId().equals(topicId)
+                        || !topics.hasOrigin(
+                            read.partition().topic(), topicId, token.topicId(), read.deadline())
+                    ? token
+                    : new Token(topicId, token.partition(), token.offset(), token.leaderEpoch()))
             .toList();
     return new Read(read.partition(), read.offset(), tokens, read.point(), read.deadline());
   }

@@ -36,12 +36,11 @@ final class TokenWriter implements AutoCloseable {
 
   /** Uses at most one thread for each partition that has acknowledged writes without tokens. */
   private final ExecutorService executor =
-      Executors.newCachedThreadPool(
-          task -> {
-            Thread thread = new Thread(task, "tidemark-client-tokens");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, "tidemark-client-tokens");
+        thread.setDaemon(true);
+        return thread;
+      });
 
   TokenWriter(
       ClientConfig config,
@@ -87,7 +86,7 @@ final class TokenWriter implements AutoCloseable {
         .remove(TokenResolver.ID_HEADER)
         .add(TokenResolver.ID_HEADER, id.getBytes(UTF_8));
     CompletableFuture<Token> token = new CompletableFuture<>();
-    var unused =
+    var _ =
         producer.send(
             marked,
             (metadata, error) -> {

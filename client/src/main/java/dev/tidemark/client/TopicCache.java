@@ -149,7 +149,7 @@ final class TopicCache {
   Config configs(String topic, Deadline deadline) {
     ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
     while (true) {
-      var unused = get(new TopicPartition(topic, 0), deadline);
+      var _ = get(new TopicPartition(topic, 0), deadline);
       try {
         return HedgedRequest.call(
             ms ->

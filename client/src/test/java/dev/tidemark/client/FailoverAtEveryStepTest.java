@@ -2,7 +2,6 @@ package dev.tidemark.client;
 
 import static dev.tidemark.client.FakeCluster.PARTITION;
 import static dev.tidemark.client.FakeCluster.record;
-import static dev.tidemark.client.FakeCluster.values;
 import static dev.tidemark.client.TidemarkClient.EARLIEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -74,7 +73,9 @@ class FailoverAtEveryStepTest {
           cluster.before(
               Step.LIST_OFFSETS, () -> cluster.afterSteps(3, () -> cluster.leader().commit()));
           try {
-            assertThat(values(client.read(PARTITION, EARLIEST, Consistency.session(token))))
+            assertThat(
+                    FakeCluster.values(
+                        client.read(PARTITION, EARLIEST, Consistency.session(token))))
                 .contains("mine");
           } catch (PositionException e) {
             assertThat(cluster.leader().tokenOf("mine")).isEmpty();
@@ -94,9 +95,9 @@ class FailoverAtEveryStepTest {
           ReadResult result = client.read(PARTITION, EARLIEST, Consistency.linearizable());
 
           if (result.token().samePartition(newest)) {
-            assertThat(values(result)).contains("newest");
+            assertThat(FakeCluster.values(result)).contains("newest");
           } else {
-            assertThat(values(result)).containsOnly("other");
+            assertThat(FakeCluster.values(result)).containsOnly("other");
           }
         });
   }

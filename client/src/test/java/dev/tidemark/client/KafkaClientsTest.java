@@ -42,9 +42,8 @@ class KafkaClientsTest {
   @Test
   void configsThatWouldBreakALevelAreRejected() {
     Map.of("acks", "0", "group.id", "g", "tidemark.read.wait", "5", "tidemark.read.wait.ms", "-1")
-        .forEach(
-            (key, value) ->
-                assertThatThrownBy(() -> TidemarkClient.connect(Map.of(key, value)))
-                    .hasMessageContaining(key));
+        .forEach((key, value) ->
+            assertThatThrownBy(() -> TidemarkClient.connect(Map.of(key, value)))
+                .hasMessageContaining(key));
   }
 }

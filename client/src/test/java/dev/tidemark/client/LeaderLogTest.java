@@ -1,7 +1,6 @@
 package dev.tidemark.client;
 
 import static dev.tidemark.client.FakeCluster.PARTITION;
-import static dev.tidemark.client.FakeCluster.values;
 import static dev.tidemark.client.TidemarkClient.EARLIEST;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -57,7 +56,7 @@ class LeaderLogTest {
     Token token = log.append("a");
     cluster.before(Step.LIST_OFFSETS, () -> cluster.afterSteps(4, log::commit));
 
-    assertThat(values(read(token))).containsExactly("first", "a");
+    assertThat(FakeCluster.values(read(token))).containsExactly("first", "a");
   }
 
   @Test
@@ -76,8 +75,8 @@ class LeaderLogTest {
     log.compactAway(token);
     log.deleteBefore(1);
 
-    assertThat(values(read(token))).containsExactly("b");
-    assertThat(values(read(first))).containsExactly("b");
+    assertThat(FakeCluster.values(read(token))).containsExactly("b");
+    assertThat(FakeCluster.values(read(first))).containsExactly("b");
   }
 
   @Test

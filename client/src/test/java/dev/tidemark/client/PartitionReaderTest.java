@@ -1,7 +1,6 @@
 package dev.tidemark.client;
 
 import static dev.tidemark.client.FakeCluster.PARTITION;
-import static dev.tidemark.client.FakeCluster.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -28,7 +27,7 @@ class PartitionReaderTest {
 
     for (Consistency level : List.of(Consistency.eventual(), Consistency.session(first))) {
       ReadResult result = read(level);
-      assertThat(values(result)).containsExactly("first");
+      assertThat(FakeCluster.values(result)).containsExactly("first");
       assertThat(result.redirected()).isFalse();
       assertThat(result.staleness()).isEmpty();
     }
@@ -42,7 +41,7 @@ class PartitionReaderTest {
 
     for (Consistency level : List.of(Consistency.session(token), Consistency.eventual())) {
       ReadResult result = read(level);
-      assertThat(values(result)).containsExactly("first", "a");
+      assertThat(FakeCluster.values(result)).containsExactly("first", "a");
       assertThat(result.redirected()).isTrue();
     }
   }
@@ -55,9 +54,9 @@ class PartitionReaderTest {
     log.commit("a");
 
     ReadResult bounded = read(withinAnHour);
-    assertThat(values(bounded)).containsExactly("first");
+    assertThat(FakeCluster.values(bounded)).containsExactly("first");
     assertThat(bounded.staleness().orElseThrow()).isPositive();
-    assertThat(values(read(Consistency.linearizable()))).containsExactly("first", "a");
+    assertThat(FakeCluster.values(read(Consistency.linearizable()))).containsExactly("first", "a");
   }
 
   @Test
@@ -76,7 +75,7 @@ class PartitionReaderTest {
     log.electReplicaEndingAt(1);
     Token token = log.commit("a");
 
-    assertThat(values(read(Consistency.session(token)))).containsExactly("first", "a");
+    assertThat(FakeCluster.values(read(Consistency.session(token)))).containsExactly("first", "a");
   }
 
   @Test
@@ -91,7 +90,7 @@ class PartitionReaderTest {
 
     ReadResult result = read(Consistency.session(new Token(log.topicId(), 0, 1, 1)));
 
-    assertThat(values(result)).containsExactly("first", "a");
+    assertThat(FakeCluster.values(result)).containsExactly("first", "a");
   }
 
   @Test
@@ -100,7 +99,8 @@ class PartitionReaderTest {
     log.commit("a");
     log.commit("b");
 
-    assertThat(values(client.read(PARTITION, 2, Consistency.eventual()))).containsExactly("b");
+    assertThat(FakeCluster.values(client.read(PARTITION, 2, Consistency.eventual())))
+        .containsExactly("b");
     assertThatThrownBy(() -> client.read(PARTITION, 4, Consistency.eventual()))
         .isInstanceOf(OffsetOutOfRangeException.class);
   }

@@ -2,7 +2,6 @@ package dev.tidemark.client;
 
 import static dev.tidemark.client.FakeCluster.PARTITION;
 import static dev.tidemark.client.FakeCluster.record;
-import static dev.tidemark.client.FakeCluster.values;
 import static dev.tidemark.client.TidemarkClient.EARLIEST;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -34,7 +33,7 @@ class TidemarkClientTest {
     var again = catchThrowableOfType(PositionException.class, () -> session.read(PARTITION, 0));
     session.adopt(PARTITION.topic(), again.currentToken());
 
-    assertThat(values(session.read(PARTITION, 0))).containsExactly("kept");
+    assertThat(FakeCluster.values(session.read(PARTITION, 0))).containsExactly("kept");
   }
 
   @Test

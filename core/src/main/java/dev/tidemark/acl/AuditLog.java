@@ -37,10 +37,9 @@ final class AuditLog {
   }
 
   void logNotLoaded(Check check, String request) {
-    logOnce(
-        () ->
-            line(check, request, "Denied")
-                + " because the ACLs are not loaded yet. If this is a node of the cluster, add its principal to super.users.");
+    logOnce(() ->
+        line(check, request, "Denied")
+            + " because the ACLs are not loaded yet. If this is a node of the cluster, add its principal to super.users.");
   }
 
   /**

@@ -155,9 +155,8 @@ record CoordinatorKeys(String topic, @Nullable List<String> keys) {
     for (T topic : topics) {
       partitions
           .apply(topic)
-          .forEach(
-              index ->
-                  keys.add(SharePartitionKey.asCoordinatorKey(group, topicId.apply(topic), index)));
+          .forEach(index ->
+              keys.add(SharePartitionKey.asCoordinatorKey(group, topicId.apply(topic), index)));
     }
     return new CoordinatorKeys(Topic.SHARE_GROUP_STATE_TOPIC_NAME, keys);
   }

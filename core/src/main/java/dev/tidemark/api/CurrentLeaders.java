@@ -106,8 +106,6 @@ public final class CurrentLeaders {
     }
   }
 
-  /** A partition's leader and leader epoch. */
-
   /** Sets the leader of each partition that has another one; -1 if it is unknown. */
   public void addTo(Request request, ShareFetchResponseData response) {
     LeaderLookup lookup = new LeaderLookup(request.client().listenerName());
@@ -123,16 +121,15 @@ public final class CurrentLeaders {
     }
     lookup
         .nodes()
-        .forEach(
-            node ->
-                response
-                    .nodeEndpoints()
-                    .add(
-                        new ShareFetchResponseData.NodeEndpoint()
-                            .setNodeId(node.id())
-                            .setHost(node.host())
-                            .setPort(node.port())
-                            .setRack(node.rack())));
+        .forEach(node ->
+            response
+                .nodeEndpoints()
+                .add(
+                    new ShareFetchResponseData.NodeEndpoint()
+                        .setNodeId(node.id())
+                        .setHost(node.host())
+                        .setPort(node.port())
+                        .setRack(node.rack())));
   }
 
   /** Sets the leader of each partition that has another one; -1 if it is unknown. */
@@ -150,16 +147,15 @@ public final class CurrentLeaders {
     }
     lookup
         .nodes()
-        .forEach(
-            node ->
-                response
-                    .nodeEndpoints()
-                    .add(
-                        new ShareAcknowledgeResponseData.NodeEndpoint()
-                            .setNodeId(node.id())
-                            .setHost(node.host())
-                            .setPort(node.port())
-                            .setRack(node.rack())));
+        .forEach(node ->
+            response
+                .nodeEndpoints()
+                .add(
+                    new ShareAcknowledgeResponseData.NodeEndpoint()
+                        .setNodeId(node.id())
+                        .setHost(node.host())
+                        .setPort(node.port())
+                        .setRack(node.rack())));
   }
 
   private record Leader(Node node, int epoch) {}

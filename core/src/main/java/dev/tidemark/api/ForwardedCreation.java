@@ -64,7 +64,7 @@ public final class ForwardedCreation implements TopicCreator, MetadataListener {
       pending.complete();
     } else {
       waiting.add(pending);
-      var unused =
+      var _ =
           timers.schedule(
               WAIT_MS,
               () -> {

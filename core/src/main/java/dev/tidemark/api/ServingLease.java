@@ -66,12 +66,11 @@ public final class ServingLease implements MetadataListener {
     Consumer<Boolean> proceed =
         isProven -> {
           if (!request.isAborted()) {
-            request.resume(
-                () -> {
-                  if (!request.isAbandoned()) {
-                    (isProven ? handler : unproven).handle(request);
-                  }
-                });
+            request.resume(() -> {
+              if (!request.isAbandoned()) {
+                (isProven ? handler : unproven).handle(request);
+              }
+            });
           }
         };
     // A later event, since the caller may itself be resuming the request.

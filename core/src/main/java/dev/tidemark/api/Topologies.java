@@ -22,12 +22,11 @@ public final class Topologies {
   /** The topics that a topology reads, writes or keeps its state in. */
   public static List<String> topicsOf(Topology topology) {
     return topology.subtopologies().stream()
-        .flatMap(
-            one ->
-                Stream.of(
-                    one.sourceTopics().stream(),
-                    one.repartitionSinkTopics().stream(),
-                    createdBy(one).map(TopicInfo::name)))
+        .flatMap(one ->
+            Stream.of(
+                one.sourceTopics().stream(),
+                one.repartitionSinkTopics().stream(),
+                createdBy(one).map(TopicInfo::name)))
         .flatMap(names -> names)
         .distinct()
         .toList();
@@ -56,14 +55,10 @@ public final class Topologies {
         return "Two subtopologies have the same id.";
       }
       if (createdBy(one)
-          .anyMatch(
-              topic ->
-                  topic.partitions() < 0
-                      || topic.topicConfigs().stream()
-                              .map(config -> config.key())
-                              .distinct()
-                              .count()
-                          < topic.topicConfigs().size())) {
+          .anyMatch(topic ->
+              topic.partitions() < 0
+                  || topic.topicConfigs().stream().map(config -> config.key()).distinct().count()
+                      < topic.topicConfigs().size())) {
         return "An internal topic has a negative partition count, or the same config twice.";
       }
       // Creating such a topic takes more than the permission to create a topic.

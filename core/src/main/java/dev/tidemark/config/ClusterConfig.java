@@ -69,11 +69,10 @@ public final class ClusterConfig {
   public List<QuorumVoter> staticVoters() {
     List<QuorumVoter> voters = new ArrayList<>();
     StaticVoters.parse(config.get(SupportedConfigs.CONTROLLER_QUORUM_VOTERS))
-        .forEach(
-            (id, address) ->
-                voters.add(
-                    new QuorumVoter(
-                        id, Uuid.ZERO_UUID, new QuorumAddress(address.host(), address.port()))));
+        .forEach((id, address) ->
+            voters.add(
+                new QuorumVoter(
+                    id, Uuid.ZERO_UUID, new QuorumAddress(address.host(), address.port()))));
     return voters.stream().allMatch(voter -> voter.nodeId() == config.nodeId())
         ? List.of()
         : voters;

@@ -88,7 +88,7 @@ public final class ConfigParser {
     }
     ConfigDefinition<Integer> limit = SecurityConfigs.listenerLimit(key);
     if (limit != null) {
-      var unused = new ConfigDefinition<>(key, null, limit.parser(), limit.expected()).parse(text);
+      var _ = new ConfigDefinition<>(key, null, limit.parser(), limit.expected()).parse(text);
       return;
     }
     String plain = SecurityConfigs.withoutListener(key);
@@ -196,7 +196,7 @@ public final class ConfigParser {
     if (texts.keySet().stream()
         .anyMatch(key -> SupportedConfigs.find(key) == null && BrokerKeys.isForGroups(key))) {
       try {
-        GroupConfigs unused = GroupConfigs.of(texts);
+        GroupConfigs _ = GroupConfigs.of(texts);
       } catch (IllegalArgumentException | KafkaException e) {
         throw new InvalidConfigException("Invalid group config: " + e.getMessage());
       }

@@ -177,16 +177,15 @@ final class ProtectionCheck {
    * Kafka behaves the same (KIP-684) and such a listener still requires a login.
    */
   private void warnOfSaslListeners() {
-    own.forEach(
-        (name, protocol) -> {
-          String prefixed = SecurityConfigs.prefixOf(name) + CLIENT_AUTH;
-          if (protocol.equals("SASL_SSL")
-              && properties.keySet().stream().noneMatch(prefixed::equalsIgnoreCase)) {
-            warnings.add(
-                "As in Kafka, ssl.client.auth does not apply to the SASL_SSL listener %s. To require a certificate besides the login, set %s."
-                    .formatted(name, prefixed));
-          }
-        });
+    own.forEach((name, protocol) -> {
+      String prefixed = SecurityConfigs.prefixOf(name) + CLIENT_AUTH;
+      if (protocol.equals("SASL_SSL")
+          && properties.keySet().stream().noneMatch(prefixed::equalsIgnoreCase)) {
+        warnings.add(
+            "As in Kafka, ssl.client.auth does not apply to the SASL_SSL listener %s. To require a certificate besides the login, set %s."
+                .formatted(name, prefixed));
+      }
+    });
   }
 
   private void checkClientProtocol(String key, String protocol) {

@@ -50,12 +50,11 @@ public final class SecurityConfigs {
     String prefix = prefixOf(listener);
     Map<String, String> values = new TreeMap<>(texts);
     values.keySet().removeIf(key -> key.startsWith(LISTENER_PREFIX));
-    texts.forEach(
-        (key, value) -> {
-          if (key.startsWith(prefix)) {
-            values.put(key.substring(prefix.length()), value);
-          }
-        });
+    texts.forEach((key, value) -> {
+      if (key.startsWith(prefix)) {
+        values.put(key.substring(prefix.length()), value);
+      }
+    });
     return values;
   }
 

@@ -61,13 +61,12 @@ public final class ControllerCalls {
 
     @Override
     public void fail(Throwable cause) {
-      data.accept(
-          () -> {
-            if (cause instanceof KafkaStorageException) {
-              storageFailureHandler.run();
-            }
-            reply.fail(cause);
-          });
+      data.accept(() -> {
+        if (cause instanceof KafkaStorageException) {
+          storageFailureHandler.run();
+        }
+        reply.fail(cause);
+      });
     }
   }
 }

@@ -52,12 +52,11 @@ final class DelayedElectLeaders {
       for (TopicDelta topic : delta.topicsDelta().changedTopics().values()) {
         topic
             .partitionChanges()
-            .forEach(
-                (index, state) -> {
-                  if (state.hasLeader()) {
-                    pending.onElected(new PartitionKey(topic.id(), index), state);
-                  }
-                });
+            .forEach((index, state) -> {
+              if (state.hasLeader()) {
+                pending.onElected(new PartitionKey(topic.id(), index), state);
+              }
+            });
       }
       if (pending.moving.isEmpty()) {
         respond(pending);
@@ -74,12 +73,10 @@ final class DelayedElectLeaders {
     pending
         .moving
         .values()
-        .forEach(
-            result ->
-                result
-                    .setErrorCode(Errors.REQUEST_TIMED_OUT.code())
-                    .setErrorMessage(
-                        "The old leader has not stopped yet; the election continues."));
+        .forEach(result ->
+            result
+                .setErrorCode(Errors.REQUEST_TIMED_OUT.code())
+                .setErrorMessage("The old leader has not stopped yet; the election continues."));
     respond(pending);
   }
 

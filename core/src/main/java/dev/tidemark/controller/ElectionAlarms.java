@@ -95,13 +95,12 @@ public final class ElectionAlarms {
             .filter(offlineBefore::contains)
             .filter(key -> !context.handovers().isHeld(key, Set.of()))
             .limit(MAX_LOGGED_PARTITIONS)
-            .map(
-                key ->
-                    "%s-%d is offline: %s"
-                        .formatted(
-                            draft.image().topics().getTopic(key.topicId()).name(),
-                            key.partition(),
-                            offlineReason(draft.change(key))))
+            .map(key ->
+                "%s-%d is offline: %s"
+                    .formatted(
+                        draft.image().topics().getTopic(key.topicId()).name(),
+                        key.partition(),
+                        offlineReason(draft.change(key))))
             .toList();
     lines.stream().filter(line -> !logged.contains(line)).forEach(line -> LOG.error("{}", line));
     logged = lines;

@@ -99,12 +99,11 @@ final class LeaderElection {
       List<Integer> needed = new ArrayList<>();
       topic
           .partitions()
-          .forEach(
-              (index, partition) -> {
-                if (isNeeded(partition)) {
-                  needed.add(index);
-                }
-              });
+          .forEach((index, partition) -> {
+            if (isNeeded(partition)) {
+              needed.add(index);
+            }
+          });
       Collections.sort(needed);
       enqueue(topic.name(), needed, false);
     }

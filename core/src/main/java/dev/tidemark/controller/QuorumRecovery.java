@@ -78,10 +78,9 @@ public final class QuorumRecovery {
         .forEach(voter -> records.addAll(Member.spareRecords(image, voter)));
     // The only voter could not be readmitted, since that takes a controller.
     if (ReplacedDirectories.containsAny(image, self.nodeId(), List.of(self.directoryId()))) {
-      records.removeIf(
-          record ->
-              record.message() instanceof ConfigRecord config
-                  && config.name().equals(ReplacedDirectories.key(self.nodeId())));
+      records.removeIf(record ->
+          record.message() instanceof ConfigRecord config
+              && config.name().equals(ReplacedDirectories.key(self.nodeId())));
     }
     // The old cluster may still run, and this one's marks may be outdated.
     if (ClusterFeatures.hasUpgradedFormat(image)) {

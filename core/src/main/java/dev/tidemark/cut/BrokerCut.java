@@ -36,32 +36,31 @@ public final class BrokerCut {
   private ShardCalls.Call<ShardCut, CutResult> start(CutRequest request) {
     long nowMs = clock.monotonicMs();
     boolean isCurrent = Objects.equals(cutId, request.cutId());
-    switch (request.step()) {
+    return switch (request.step()) {
       case PROBE, HOLD -> {
         if (nowMs < nextHoldMs) {
           CutResult busy = CutResult.busy(nextHoldMs - nowMs);
-          return (shard, done) -> done.accept(busy);
+          yield (shard, done) -> done.accept(busy);
         }
         if (request.step() == CutRequest.Step.PROBE) {
-          return always(ShardCut::probe);
+          yield always(ShardCut::probe);
         }
         cutId = request.cutId();
         heldSinceMs = nowMs;
         heldMs = ShardCut.MAX_HOLD_MS;
         scheduleNextHold(ShardCut.MAX_PAUSE_MS);
-        return always(ShardCut::hold);
+        yield always(ShardCut::hold);
       }
-      case RELEASE -> {
-        return isCurrent
-            ? ShardCut::release
-            : (shard, done) -> done.accept(CutResult.of(CutResult.Status.FAILED));
-      }
+      case RELEASE ->
+          isCurrent
+              ? ShardCut::release
+              : (shard, done) -> done.accept(CutResult.of(CutResult.Status.FAILED));
       default -> {
         if (isCurrent) {
           cutId = null;
           scheduleNextHold(Math.min(ShardCut.MAX_PAUSE_MS, nowMs - heldSinceMs));
         }
-        return (shard, done) -> {
+        yield (shard, done) -> {
           CutResult horizons = shard.horizons(request.partitions());
           if (isCurrent) {
             shard.resume();
@@ -69,7 +68,7 @@ public final class BrokerCut {
           done.accept(horizons);
         };
       }
-    }
+    };
   }
 
   private static ShardCalls.Call<ShardCut, CutResult> always(Consumer<ShardCut> step) {

@@ -103,13 +103,12 @@ final class CutRound {
   }
 
   private void leaveOutFailed(Map<Integer, CutResult> results) {
-    results.forEach(
-        (id, result) -> {
-          PeerConnection failed = result.isOk() ? null : others.remove(id);
-          if (failed != null) {
-            failed.close();
-          }
-        });
+    results.forEach((id, result) -> {
+      PeerConnection failed = result.isOk() ? null : others.remove(id);
+      if (failed != null) {
+        failed.close();
+      }
+    });
   }
 
   /** Names the partitions that nobody has reported, and those that two leaders have. */
@@ -133,27 +132,26 @@ final class CutRound {
     BiConsumer<Integer, CutResult> arrive =
         (id, result) -> {
           results.put(id, result);
-          boolean unused = Failures.contain(join::arrive, onFailure);
+          boolean _ = Failures.contain(join::arrive, onFailure);
         };
     ApiMessage message = CutField.request(request);
-    others.forEach(
-        (id, connection) ->
-            connection.send(
-                ApiKeys.DESCRIBE_LOG_DIRS,
-                CutField.VERSION,
-                message,
-                timeoutMs,
-                new PeerConnection.ResponseHandler() {
-                  @Override
-                  public void onResponse(ApiMessage response) {
-                    arrive.accept(id, CutField.resultIn(response));
-                  }
+    others.forEach((id, connection) ->
+        connection.send(
+            ApiKeys.DESCRIBE_LOG_DIRS,
+            CutField.VERSION,
+            message,
+            timeoutMs,
+            new PeerConnection.ResponseHandler() {
+              @Override
+              public void onResponse(ApiMessage response) {
+                arrive.accept(id, CutField.resultIn(response));
+              }
 
-                  @Override
-                  public void onFailed(PeerConnection.Failure failure) {
-                    arrive.accept(id, CutResult.of(CutResult.Status.FAILED));
-                  }
-                }));
+              @Override
+              public void onFailed(PeerConnection.Failure failure) {
+                arrive.accept(id, CutResult.of(CutResult.Status.FAILED));
+              }
+            }));
     local.run(request, result -> arrive.accept(peers.nodeId(), result), onFailure);
   }
 

@@ -39,7 +39,7 @@ public final class ShardCut {
 
   /** Also compiles the visit and loads the caches, so that a hold is shorter. */
   void probe() {
-    List<Noted> unused = note();
+    List<Noted> _ = note();
   }
 
   void hold() {
@@ -54,13 +54,12 @@ public final class ShardCut {
   /** Leaves out a new leader that may not know yet what its predecessor has committed. */
   private List<Noted> note() {
     List<Noted> noted = new ArrayList<>();
-    partitions.visitReplicas(
-        replica -> {
-          PartitionLeader leader = replica.leader();
-          if (leader != null && leader.checkLatestOffset() == Errors.NONE) {
-            noted.add(new Noted(leader, rangeOf(leader, leader.highWatermark())));
-          }
-        });
+    partitions.visitReplicas(replica -> {
+      PartitionLeader leader = replica.leader();
+      if (leader != null && leader.checkLatestOffset() == Errors.NONE) {
+        noted.add(new Noted(leader, rangeOf(leader, leader.highWatermark())));
+      }
+    });
     return noted;
   }
 
@@ -91,11 +90,10 @@ public final class ShardCut {
     int heldMs = (int) (shard.clock().monotonicMs() - ended.sinceMs);
     endHold();
     // A later event, so that the responses that have waited are sent first.
-    shard.execute(
-        () ->
-            prove(
-                ended.noted,
-                ranges -> done.accept(new CutResult(CutResult.Status.OK, heldMs, ranges))));
+    shard.execute(() ->
+        prove(
+            ended.noted,
+            ranges -> done.accept(new CutResult(CutResult.Status.OK, heldMs, ranges))));
   }
 
   private void prove(List<Noted> noted, Consumer<List<CutRange>> done) {

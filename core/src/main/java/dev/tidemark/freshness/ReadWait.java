@@ -97,11 +97,10 @@ public final class ReadWait {
   /** Runs the attempt in a later event, so that it does not re-enter the replica. */
   public void wake() {
     if (!waking) {
-      gates.shard.execute(
-          () -> {
-            waking = false;
-            run();
-          });
+      gates.shard.execute(() -> {
+        waking = false;
+        run();
+      });
       waking = true;
     }
   }

@@ -120,17 +120,15 @@ public final class CommittedOffsets {
               add(
                   group,
                   response.topics().stream()
-                      .flatMap(
-                          topic ->
-                              topic.partitions().stream()
-                                  .filter(one -> one.lag() >= 0)
-                                  .map(
-                                      one ->
-                                          new GroupStatus.Offset(
-                                              topic.topicName(),
-                                              one.partitionIndex(),
-                                              one.startOffset(),
-                                              one.lag()))));
+                      .flatMap(topic ->
+                          topic.partitions().stream()
+                              .filter(one -> one.lag() >= 0)
+                              .map(one ->
+                                  new GroupStatus.Offset(
+                                      topic.topicName(),
+                                      one.partitionIndex(),
+                                      one.startOffset(),
+                                      one.lag()))));
             }
             all.arrive();
           });
@@ -148,13 +146,11 @@ public final class CommittedOffsets {
     add(
         group,
         response.topics().stream()
-            .flatMap(
-                topic ->
-                    topic.partitions().stream()
-                        .map(
-                            one ->
-                                new GroupStatus.Offset(
-                                    topic.name(), one.partitionIndex(), one.committedOffset()))));
+            .flatMap(topic ->
+                topic.partitions().stream()
+                    .map(one ->
+                        new GroupStatus.Offset(
+                            topic.name(), one.partitionIndex(), one.committedOffset()))));
   }
 
   private void add(ListedGroup group, Stream<GroupStatus.Offset> found) {

@@ -132,14 +132,13 @@ final class CoordinatorPartitions {
             .filter(Objects::nonNull)
             .map(one -> new DeletedTopic(one.id(), one.name()))
             .toList();
-    elected.forEach(
-        (id, leadership) -> {
-          if (leadership.isLoading()) {
-            leadership.defer(deleted);
-          } else {
-            removeDeleted(new TopicPartition(topic, id), deleted);
-          }
-        });
+    elected.forEach((id, leadership) -> {
+      if (leadership.isLoading()) {
+        leadership.defer(deleted);
+      } else {
+        removeDeleted(new TopicPartition(topic, id), deleted);
+      }
+    });
   }
 
   private void onAppendRejected(TopicPartition partition) {
@@ -179,14 +178,12 @@ final class CoordinatorPartitions {
       elected.remove(id);
       resign(id);
     }
-    led.forEach(
-        (id, epoch) -> {
-          OffsetsLeadership leadership =
-              elected.computeIfAbsent(id, key -> new OffsetsLeadership());
-          if (leadership.updateEpoch(epoch)) {
-            load(id, leadership);
-          }
-        });
+    led.forEach((id, epoch) -> {
+      OffsetsLeadership leadership = elected.computeIfAbsent(id, key -> new OffsetsLeadership());
+      if (leadership.updateEpoch(epoch)) {
+        load(id, leadership);
+      }
+    });
   }
 
   private void addIfLed(Map<Integer, Integer> led, int id, PartitionRegistration partition) {

@@ -41,12 +41,10 @@ public final class Detour {
    */
   public static <T> void whenComplete(
       Shard shard, CompletableFuture<T> future, BiConsumer<T, @Nullable Throwable> callback) {
-    var unused =
-        future.whenComplete(
-            (result, failure) ->
-                onShard(
-                    () ->
-                        Failures.escalate(() -> callback.accept(result, failure), shard::execute)));
+    var _ =
+        future.whenComplete((result, failure) ->
+            onShard(
+                () -> Failures.escalate(() -> callback.accept(result, failure), shard::execute)));
   }
 
   static boolean isCurrent() {

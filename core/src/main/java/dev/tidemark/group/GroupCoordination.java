@@ -258,11 +258,10 @@ public final class GroupCoordination implements MetadataListener {
     if (topics != null && !topics.deletedTopicIds().isEmpty() && mayHaveGroups()) {
       // Start the coordinator if necessary, because offsets stored without a topic id could not be
       // recognized as stale later.
-      whenStarted(
-          () -> {
-            ShardGroupCoordinator unused = lazy.get();
-            led.onTopicsDeleted(topics);
-          });
+      whenStarted(() -> {
+        ShardGroupCoordinator _ = lazy.get();
+        led.onTopicsDeleted(topics);
+      });
     }
   }
 
@@ -371,18 +370,17 @@ public final class GroupCoordination implements MetadataListener {
       image
           .configs()
           .configMapForResource(resource)
-          .forEach(
-              (key, value) -> {
-                if (value.length() <= MAX_LIST_CHARS || !value.contains(",")) {
-                  configs.setProperty(key, value.trim()); // validation trims the values too
-                } else {
-                  LOG.warn(
-                      "{} of group {} is ignored: it exceeds {} characters",
-                      key,
-                      resource.name(),
-                      MAX_LIST_CHARS);
-                }
-              });
+          .forEach((key, value) -> {
+            if (value.length() <= MAX_LIST_CHARS || !value.contains(",")) {
+              configs.setProperty(key, value.trim()); // validation trims the values too
+            } else {
+              LOG.warn(
+                  "{} of group {} is ignored: it exceeds {} characters",
+                  key,
+                  resource.name(),
+                  MAX_LIST_CHARS);
+            }
+          });
       instance.updateGroupConfig(resource.name(), configs);
     }
   }

@@ -41,7 +41,7 @@ final class GroupDeletion {
   }
 
   CompletableFuture<DeletableGroupResultCollection> start() {
-    return deleteRemaining().thenApply(unused -> results);
+    return deleteRemaining().thenApply(_ -> results);
   }
 
   private CompletableFuture<Void> deleteRemaining() {
@@ -58,7 +58,7 @@ final class GroupDeletion {
       }
       step.add(remaining.remove());
     }
-    return delete(step, stepsBefore).thenComposeAsync(unused -> deleteRemaining(), shard::execute);
+    return delete(step, stepsBefore).thenComposeAsync(_ -> deleteRemaining(), shard::execute);
   }
 
   /**

@@ -168,7 +168,7 @@ final class GroupHeapUsage {
   private void countExtra(String groupId, long bytes) {
     budget.add(groupId, bytes - requireNonNullElse(extraBytes.remove(groupId), 0L));
     if (bytes > 0) {
-      Map<String, TopicOffsets> unused = add(groupId);
+      Map<String, TopicOffsets> _ = add(groupId);
       extraBytes.put(groupId, bytes);
     }
   }

@@ -86,10 +86,9 @@ public final class OffsetsReplay {
 
   /** As in the coordinator, a transaction does not replace a commit that was appended later. */
   private static void commit(Map<Key, Commit> pending, Map<Key, Commit> into) {
-    pending.forEach(
-        (key, commit) ->
-            into.merge(
-                key, commit, (one, other) -> one.recordOffset > other.recordOffset ? one : other));
+    pending.forEach((key, commit) ->
+        into.merge(
+            key, commit, (one, other) -> one.recordOffset > other.recordOffset ? one : other));
   }
 
   /** The offsets so far, with those of the open transactions of these producers. */

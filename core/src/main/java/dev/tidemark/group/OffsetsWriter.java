@@ -169,17 +169,15 @@ final class OffsetsWriter implements PartitionWriter {
     loaded.errorBeforeDetour.maybeThrow();
     long expected = loaded.endOffset + records.firstBatch().nextOffset();
     ByteBuffer copy = ByteBuffer.wrap(Utils.toArray(records.buffer())); // the buffer is reused
-    Detour.onShard(
-        () -> {
-          if (!loaded.equals(writable.get(partition))) {
-            return;
-          }
-          if (partitions.append(partition, copy, null, transactionVersion) != expected) {
-            throw Errors.NOT_COORDINATOR.exception(
-                "The log has grown since the groups were loaded");
-          }
-          loaded.appendedOffset = expected;
-        });
+    Detour.onShard(() -> {
+      if (!loaded.equals(writable.get(partition))) {
+        return;
+      }
+      if (partitions.append(partition, copy, null, transactionVersion) != expected) {
+        throw Errors.NOT_COORDINATOR.exception("The log has grown since the groups were loaded");
+      }
+      loaded.appendedOffset = expected;
+    });
     return expected;
   }
 
@@ -228,17 +226,16 @@ final class OffsetsWriter implements PartitionWriter {
   @Override
   public CompletableFuture<Void> deleteRecords(TopicPartition partition, long offset) {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    Detour.onShard(
-        () -> {
-          try {
-            if (writable.containsKey(partition)) {
-              partitions.deleteRecords(partition, offset);
-            }
-            done.complete(null);
-          } catch (ApiException e) {
-            done.completeExceptionally(e);
-          }
-        });
+    Detour.onShard(() -> {
+      try {
+        if (writable.containsKey(partition)) {
+          partitions.deleteRecords(partition, offset);
+        }
+        done.complete(null);
+      } catch (ApiException e) {
+        done.completeExceptionally(e);
+      }
+    });
     return done;
   }
 }

@@ -84,11 +84,8 @@ final class OrderedStateRequests {
                       return new CoordinatorResult<>(
                           done.records(), new ApiError(only.errorCode(), only.errorMessage()));
                     })
-                .thenAccept(
-                    error ->
-                        result
-                            .setErrorCode(error.error().code())
-                            .setErrorMessage(error.message())));
+                .thenAccept(error ->
+                    result.setErrorCode(error.error().code()).setErrorMessage(error.message())));
       }
     }
     return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
@@ -127,11 +124,8 @@ final class OrderedStateRequests {
                       return new CoordinatorResult<>(
                           done.records(), new ApiError(only.errorCode(), only.errorMessage()));
                     })
-                .thenAccept(
-                    error ->
-                        result
-                            .setErrorCode(error.error().code())
-                            .setErrorMessage(error.message())));
+                .thenAccept(error ->
+                    result.setErrorCode(error.error().code()).setErrorMessage(error.message())));
       }
     }
     return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
@@ -155,11 +149,8 @@ final class OrderedStateRequests {
                 request.groupId(), topic.topicId(), partition.partition());
         all.add(
             write(key, partition)
-                .thenAccept(
-                    error ->
-                        result
-                            .setErrorCode(error.error().code())
-                            .setErrorMessage(error.message())));
+                .thenAccept(error ->
+                    result.setErrorCode(error.error().code()).setErrorMessage(error.message())));
       }
     }
     return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
@@ -222,10 +213,9 @@ final class OrderedStateRequests {
             name,
             new TopicPartition(Topic.SHARE_GROUP_STATE_TOPIC_NAME, service.partitionFor(key)),
             operation)
-        .exceptionally(
-            failure ->
-                CoordinatorOperationExceptionHelper.handleOperationException(
-                    name, key, failure, ApiError::new, LOG));
+        .exceptionally(failure ->
+            CoordinatorOperationExceptionHelper.handleOperationException(
+                name, key, failure, ApiError::new, LOG));
   }
 
   private static int storedEpoch(ShareCoordinatorShard shard, SharePartitionKey key) {

@@ -31,7 +31,7 @@ final class ServedTimeouts implements Consumer<TimerTask> {
   /** Runs a task that is due. Only its event names the partition. */
   @Override
   public void accept(TimerTask task) {
-    TimerTask unused =
+    TimerTask _ =
         events.divert(
             () -> {
               task.run();

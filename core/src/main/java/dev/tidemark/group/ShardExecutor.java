@@ -40,11 +40,9 @@ final class ShardExecutor extends AbstractExecutorService {
               }
               return task;
             },
-            Reply.onFailure(
-                failure -> {
-                  throw new IllegalStateException(
-                      "A task of the group coordinator failed", failure);
-                }));
+            Reply.onFailure(failure -> {
+              throw new IllegalStateException("A task of the group coordinator failed", failure);
+            }));
   }
 
   @Override

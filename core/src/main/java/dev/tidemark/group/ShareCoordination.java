@@ -103,7 +103,7 @@ public final class ShareCoordination implements MetadataListener {
     this.service =
         new ShareCoordinatorService(
             new LogContext(prefix), config, runtime, metrics, time, timer, led.writer()) {
-          /** Kafka reads the partition count only once, but the topic may be recreated. */
+          // Kafka reads the partition count only once, but the topic may be recreated.
           @Override
           public int partitionFor(SharePartitionKey key) {
             TopicImage topic = view.image().topics().getTopic(TOPIC);
@@ -244,7 +244,7 @@ public final class ShareCoordination implements MetadataListener {
     }
 
     private void deleteState(TopicPartition partition, Set<Uuid> topicIds) {
-      var unused =
+      var _ =
           runtime
               .<Void>scheduleWriteOperation(
                   "on-topics-deleted",
@@ -252,15 +252,14 @@ public final class ShareCoordination implements MetadataListener {
                   shard ->
                       new CoordinatorResult<>(
                           shard.maybeCleanupShareState(topicIds).records(), /* isAtomic= */ false))
-              .whenComplete(
-                  (done, failure) -> {
-                    if (failure != null) {
-                      LOG.warn(
-                          "State of deleted topics may stay in {} until it is loaded again: {}",
-                          partition,
-                          failure.getMessage());
-                    }
-                  });
+              .whenComplete((done, failure) -> {
+                if (failure != null) {
+                  LOG.warn(
+                      "State of deleted topics may stay in {} until it is loaded again: {}",
+                      partition,
+                      failure.getMessage());
+                }
+              });
     }
   }
 }

@@ -29,9 +29,8 @@ final class BrokerHistory {
   }
 
   void update(ClusterImage cluster, long nowMs) {
-    brokers.replaceAll(
-        (id, seen) ->
-            seen.isUp && cluster.broker(id) == null ? new Seen(seen.epoch, false, nowMs) : seen);
+    brokers.replaceAll((id, seen) ->
+        seen.isUp && cluster.broker(id) == null ? new Seen(seen.epoch, false, nowMs) : seen);
     for (BrokerRegistration broker : cluster.brokers().values()) {
       Seen seen = brokers.get(broker.id());
       // A broker that keeps failing to start stays down, although each attempt has a new epoch.

@@ -180,22 +180,19 @@ public final class Healer implements MetadataListener {
   private boolean isCurrent(MetadataImage planned, HealingPlan plan) {
     return planned.cluster().equals(image().cluster())
         && planned.cluster().brokers().keySet().stream()
-            .allMatch(
-                id ->
-                    CordonedBrokers.contains(planned, id) == CordonedBrokers.contains(image(), id))
+            .allMatch(id ->
+                CordonedBrokers.contains(planned, id) == CordonedBrokers.contains(image(), id))
         && plan.moves().stream()
             .map(Plan.Move::partition)
-            .allMatch(
-                id -> {
-                  TopicImage topic = planned.topics().getTopic(id.topic());
-                  PartitionRegistration before =
-                      planned.topics().getPartition(topic.id(), id.partition());
-                  PartitionRegistration now =
-                      image().topics().getPartition(topic.id(), id.partition());
-                  return now != null
-                      && Arrays.equals(now.replicas, before.replicas)
-                      && Arrays.equals(now.removingReplicas, before.removingReplicas);
-                });
+            .allMatch(id -> {
+              TopicImage topic = planned.topics().getTopic(id.topic());
+              PartitionRegistration before =
+                  planned.topics().getPartition(topic.id(), id.partition());
+              PartitionRegistration now = image().topics().getPartition(topic.id(), id.partition());
+              return now != null
+                  && Arrays.equals(now.replicas, before.replicas)
+                  && Arrays.equals(now.removingReplicas, before.removingReplicas);
+            });
   }
 
   private void act(HealingPlan plan, HealingConfig config) {

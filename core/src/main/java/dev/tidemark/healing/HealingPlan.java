@@ -95,10 +95,9 @@ record HealingPlan(
       Plan even = Planner.plan(led, Goal.balance(Map.of()), limits);
       if (wasBalancing
           || even.loads().stream()
-              .anyMatch(
-                  one ->
-                      lacking.contains(one.brokerId())
-                          && one.after().replicas() > one.before().replicas())) {
+              .anyMatch(one ->
+                  lacking.contains(one.brokerId())
+                      && one.after().replicas() > one.before().replicas())) {
         return new HealingPlan(
             down,
             unmeasured,
@@ -148,9 +147,8 @@ record HealingPlan(
   /** The running moves that replace a replica which is not in sync. */
   private static long rebuilds(ClusterModel cluster, Set<Integer> down) {
     return cluster.partitions().stream()
-        .filter(
-            one ->
-                !one.isr().containsAll(one.removing()) && Collections.disjoint(one.target(), down))
+        .filter(one ->
+            !one.isr().containsAll(one.removing()) && Collections.disjoint(one.target(), down))
         .count();
   }
 

@@ -37,16 +37,15 @@ final class ImageModel {
       if (topic != null) {
         topic
             .partitions()
-            .forEach(
-                (index, one) ->
-                    partitions.add(
-                        new ClusterModel.Partition(
-                            new TopicPartition(name, index),
-                            Replicas.toList(one.replicas),
-                            Replicas.toList(one.addingReplicas),
-                            Replicas.toList(one.removingReplicas),
-                            Replicas.toList(one.isr),
-                            one.leader)));
+            .forEach((index, one) ->
+                partitions.add(
+                    new ClusterModel.Partition(
+                        new TopicPartition(name, index),
+                        Replicas.toList(one.replicas),
+                        Replicas.toList(one.addingReplicas),
+                        Replicas.toList(one.removingReplicas),
+                        Replicas.toList(one.isr),
+                        one.leader)));
       }
     }
     return new ClusterModel(brokers, partitions);

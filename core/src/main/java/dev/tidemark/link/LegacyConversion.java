@@ -51,14 +51,13 @@ final class LegacyConversion {
     background.run(
         QUEUE,
         () -> convert(copy, startOffset, epoch),
-        reply.via(
-            callback -> {
-              isRunning = false;
-              wake.run();
-              if (ticket.isValid()) {
-                callback.run();
-              }
-            }));
+        reply.via(callback -> {
+          isRunning = false;
+          wake.run();
+          if (ticket.isValid()) {
+            callback.run();
+          }
+        }));
     isRunning = true;
   }
 

@@ -29,11 +29,10 @@ public interface LinkDialers {
   /** For a broker that is not configured for links. */
   static LinkDialers none(Shard shard) {
     return (link, reply) ->
-        shard.execute(
-            () ->
-                reply.fail(
-                    new IOException(
-                        "tidemark.link.config.dir is not set. Set it on every broker, to a directory with %s.properties, and restart them."
-                            .formatted(link))));
+        shard.execute(() ->
+            reply.fail(
+                new IOException(
+                    "tidemark.link.config.dir is not set. Set it on every broker, to a directory with %s.properties, and restart them."
+                        .formatted(link))));
   }
 }

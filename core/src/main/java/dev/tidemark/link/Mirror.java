@@ -437,11 +437,9 @@ final class Mirror implements LeaderObserver {
     } else if (MirrorTruncation.isNeeded(leader, keptEndOffset)) {
       history.beforeTruncation(
           keptEndOffset,
-          unlessChanged(
-              () ->
-                  stopIf(
-                      MirrorTruncation.tryTruncate(
-                          replica, leader, keptEndOffset, source.context()))));
+          unlessChanged(() ->
+              stopIf(
+                  MirrorTruncation.tryTruncate(replica, leader, keptEndOffset, source.context()))));
     } else if (mustRestart) {
       restart();
     } else {

@@ -121,29 +121,27 @@ public final class OffsetSync {
   public Map<Key, OffsetAndMetadata> due(
       Set<TopicPartition> mirrors, Map<Key, OffsetAndMetadata> local, Set<Key> copies) {
     Map<Key, OffsetAndMetadata> due = new LinkedHashMap<>();
-    waiting.forEach(
-        (key, wanted) -> {
-          OffsetAndMetadata own = local.get(key);
-          boolean wasReset = handled.getOrDefault(key, wanted.offset()) > wanted.offset();
-          if (mirrors.contains(key.partition)
-              && wanted.offset() <= marks.getOrDefault(key.partition, Long.MAX_VALUE)
-              && (own == null
-                  || own.offset() < wanted.offset()
-                  || (copies.contains(key) && own.offset() > wanted.offset())
-                  || (wasReset && !own.equals(wanted)))) {
-            due.put(key, wanted);
-          }
-        });
+    waiting.forEach((key, wanted) -> {
+      OffsetAndMetadata own = local.get(key);
+      boolean wasReset = handled.getOrDefault(key, wanted.offset()) > wanted.offset();
+      if (mirrors.contains(key.partition)
+          && wanted.offset() <= marks.getOrDefault(key.partition, Long.MAX_VALUE)
+          && (own == null
+              || own.offset() < wanted.offset()
+              || (copies.contains(key) && own.offset() > wanted.offset())
+              || (wasReset && !own.equals(wanted)))) {
+        due.put(key, wanted);
+      }
+    });
     return due;
   }
 
   /** Ends the pass. The changes of {@code failedGroups} stay due. */
   public void onCommitted(Set<String> failedGroups) {
-    waiting.forEach(
-        (key, offset) -> {
-          if (!failedGroups.contains(key.group)) {
-            handled.put(key, offset.offset());
-          }
-        });
+    waiting.forEach((key, offset) -> {
+      if (!failedGroups.contains(key.group)) {
+        handled.put(key, offset.offset());
+      }
+    });
   }
 }

@@ -90,7 +90,7 @@ public final class ActiveLogs {
   public void closeIdle() {
     for (int remaining = open.size(); remaining > 0; remaining--) {
       PartitionLog log = open.remove();
-      boolean unused = log.activity().takeRecentlyUsed();
+      boolean _ = log.activity().takeRecentlyUsed();
       if (!log.activity().closeFiles(false)) {
         open.add(log);
       }
@@ -109,15 +109,14 @@ public final class ActiveLogs {
 
   /** Deactivates the logs that need no work until their next use or deadline. */
   public void deactivateIdle() {
-    active.removeIf(
-        log -> {
-          boolean isIdle = log.activity().deactivateIfIdle();
-          if (isIdle) {
-            schedule(log, true);
-            addIfCompacted(log);
-          }
-          return isIdle;
-        });
+    active.removeIf(log -> {
+      boolean isIdle = log.activity().deactivateIfIdle();
+      if (isIdle) {
+        schedule(log, true);
+        addIfCompacted(log);
+      }
+      return isIdle;
+    });
   }
 
   /**

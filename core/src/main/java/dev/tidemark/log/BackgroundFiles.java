@@ -70,15 +70,14 @@ final class BackgroundFiles {
           manifest.commit();
           return manifest;
         },
-        Reply.whenDone(
-            failure -> {
-              isCommitting = false;
-              if (failure == null) {
-                commitManifest();
-              } else if (!status.isClosedOrFailed()) {
-                warnOfManifest(failure);
-              }
-            }));
+        Reply.whenDone(failure -> {
+          isCommitting = false;
+          if (failure == null) {
+            commitManifest();
+          } else if (!status.isClosedOrFailed()) {
+            warnOfManifest(failure);
+          }
+        }));
     isCommitting = true;
   }
 
@@ -134,7 +133,7 @@ final class BackgroundFiles {
               startRoll(state.logEndOffset());
             });
       } catch (IOException e) {
-        IOException unused = status.failed("roll", e);
+        IOException _ = status.failed("roll", e);
       }
     }
   }
@@ -200,7 +199,7 @@ final class BackgroundFiles {
             log.activity().touch();
           });
     } catch (IOException e) {
-      IOException unused = status.failed("roll", e);
+      IOException _ = status.failed("roll", e);
     }
   }
 
@@ -276,7 +275,7 @@ final class BackgroundFiles {
     }
     IOException cause = new IOException(failure.getMessage(), failure);
     // Only retention leaves no segment in the log whose files may not match.
-    IOException unused =
+    IOException _ =
         operation == Renaming.RETENTION
             ? status.failed(name, cause)
             : status.failedHalfway(name, cause);

@@ -93,11 +93,10 @@ public final class DigestScan {
     OptionalLong unended =
         log.producers().entries().stream()
             .mapToLong(ProducerEntry::currentTxnFirstOffset)
-            .filter(
-                offset ->
-                    offset >= query.startOffset()
-                        && offset < compactedBelow
-                        && log.logEndOffset() >= state.mark().horizon())
+            .filter(offset ->
+                offset >= query.startOffset()
+                    && offset < compactedBelow
+                    && log.logEndOffset() >= state.mark().horizon())
             .min();
     if (unended.isPresent() && unended.getAsLong() < query.endOffset()) {
       sums[query.partOf(unended.getAsLong())]++;

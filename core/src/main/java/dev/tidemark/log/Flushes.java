@@ -152,6 +152,7 @@ final class Flushes {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // the shared empty queue
   LogFlush prepare() throws IOException {
     MarkChange marks = journaled == null ? MarkChange.NONE : journaled.onFlush();
     List<Segment> segments = new ArrayList<>(1);

@@ -116,7 +116,7 @@ final class JournalRing {
 
   /** Gives a group without entries its one empty frame. */
   void reserveEmpty(Group group) {
-    Slot unused = addSlot(group, end.address());
+    Slot _ = addSlot(group, end.address());
   }
 
   private Slot addSlot(Group group, long address) {

@@ -140,13 +140,11 @@ public final class LogRetention {
 
   private void removeFiles(List<Segment> deleted, boolean diskFull) throws IOException {
     Optional<IOException> failure =
-        state.deleteSegmentFiles(
-            () -> {
-              IOException unsaved =
-                  diskFull && !state.hasDeletedUnsyncedEpoch() ? null : saveEpochs();
-              renameFiles(deleted);
-              return Optional.ofNullable(unsaved);
-            });
+        state.deleteSegmentFiles(() -> {
+          IOException unsaved = diskFull && !state.hasDeletedUnsyncedEpoch() ? null : saveEpochs();
+          renameFiles(deleted);
+          return Optional.ofNullable(unsaved);
+        });
     if (failure.isPresent() && !diskFull) {
       throw failure.get();
     }

@@ -438,7 +438,7 @@ final class LogState {
     isDeletingSegments = true;
     segments.removeFirst();
     onDropped(oldest);
-    String unused = snapshots.remove(oldest.baseOffset());
+    String _ = snapshots.remove(oldest.baseOffset());
     incrementStartOffset(segments.first().baseOffset());
     isDeletingSegments = false;
     return oldest;

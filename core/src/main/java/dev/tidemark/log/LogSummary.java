@@ -146,10 +146,9 @@ public final class LogSummary {
     Set<String> existing = new HashSet<>(names);
     return segments.subList(0, segments.size() - 1).stream()
         .map(SegmentSummary::baseOffset)
-        .allMatch(
-            base ->
-                existing.contains(FileNames.of(base, FileNames.OFFSET_INDEX))
-                    && existing.contains(FileNames.of(base, FileNames.TIME_INDEX)));
+        .allMatch(base ->
+            existing.contains(FileNames.of(base, FileNames.OFFSET_INDEX))
+                && existing.contains(FileNames.of(base, FileNames.TIME_INDEX)));
   }
 
   /**

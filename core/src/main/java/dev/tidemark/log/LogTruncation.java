@@ -230,14 +230,13 @@ public final class LogTruncation {
         active.file();
     active.truncate(position, offset, maxTimestamp);
     DeferredRenames dir = state.dir;
-    state.flushes.truncateInNextFlush(
-        () -> {
-          dir.finish();
-          if (syncDirFirst) {
-            dir.sync();
-          }
-          file.truncate(position);
-        });
+    state.flushes.truncateInNextFlush(() -> {
+      dir.finish();
+      if (syncDirFirst) {
+        dir.sync();
+      }
+      file.truncate(position);
+    });
   }
 
   /** Empties the log and restarts it at {@code offset}. */

@@ -360,7 +360,7 @@ public final class PartitionLog implements AutoCloseable {
   /** Gives an empty log the producers of earlier records. The next flush makes them durable. */
   public void restoreProducers(List<ProducerWindow> windows) throws IOException {
     activity.touch();
-    boolean unused =
+    boolean _ =
         status.change(
             "storing the producers",
             () -> {

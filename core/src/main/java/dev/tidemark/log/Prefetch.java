@@ -212,7 +212,7 @@ public final class Prefetch {
     if (isEmpty()) {
       queue = Math.floorMod(state.id.dirName().hashCode(), QUEUES);
     }
-    byLogDir.computeIfAbsent(logDirOf(state.dir), unused -> new ArrayList<>()).add(slice);
+    byLogDir.computeIfAbsent(logDirOf(state.dir), _ -> new ArrayList<>()).add(slice);
   }
 
   static String logDirOf(Directory partitionDirectory) {
@@ -248,15 +248,14 @@ public final class Prefetch {
         "read " + queue + " in " + logDir,
         () -> loadAndRelease(slices),
         () -> slices.forEach(FileSlice::release),
-        Reply.whenDone(
-            failure -> {
-              if (failure != null) {
-                LOG.warn("Prefetching in {} failed", logDir, failure);
-              }
-              if (--running == 0) {
-                done.run();
-              }
-            }));
+        Reply.whenDone(failure -> {
+          if (failure != null) {
+            LOG.warn("Prefetching in {} failed", logDir, failure);
+          }
+          if (--running == 0) {
+            done.run();
+          }
+        }));
   }
 
   private static boolean loadAndRelease(List<FileSlice> slices) {

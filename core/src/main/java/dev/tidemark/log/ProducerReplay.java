@@ -84,7 +84,7 @@ final class ProducerReplay {
             || state.snapshots.load(usable) == null)) {
       usable = state.snapshots.newestAtOrBelow(usable - 1);
     }
-    List<String> unused = state.snapshots.removeAbove(usable);
+    List<String> _ = state.snapshots.removeAbove(usable);
     listener =
         txn -> {
           if (txn.lastOffset() >= startOffset) {

@@ -130,13 +130,12 @@ public final class Scrubbing {
           state.dir.syncFile(name);
           return name;
         },
-        Reply.whenDone(
-            failure -> {
-              if (failure != null && isCurrent(scan)) {
-                status.fail("repair failed, " + failure.getMessage());
-              }
-              onSynced.run();
-            }));
+        Reply.whenDone(failure -> {
+          if (failure != null && isCurrent(scan)) {
+            status.fail("repair failed, " + failure.getMessage());
+          }
+          onSynced.run();
+        }));
     return true;
   }
 

@@ -116,16 +116,13 @@ final class TxnIndexRepair {
     TxnIndexSums write() throws IOException {
       try (LogFile file = state.dir.open(temporary, Directory.OpenMode.READ_WRITE)) {
         file.truncate(0);
-        return view.readOrThrow(
-            frozen -> {
-              new ProducerReplay(frozen, false)
-                  .listAborted(
-                      segment.baseOffset(),
-                      endOffset,
-                      txn -> sums = TxnIndex.append(file, sums, txn));
-              file.sync();
-              return sums;
-            });
+        return view.readOrThrow(frozen -> {
+          new ProducerReplay(frozen, false)
+              .listAborted(
+                  segment.baseOffset(), endOffset, txn -> sums = TxnIndex.append(file, sums, txn));
+          file.sync();
+          return sums;
+        });
       }
     }
 

@@ -28,13 +28,12 @@ public record AssignedLog(LogId id, Uuid directoryId, LogConfig config) {
     for (TopicImage topic : new TreeMap<>(image.topics().topicsByName()).values()) {
       LogConfig topicConfig = config.apply(topic.name());
       new TreeMap<>(topic.partitions())
-          .forEach(
-              (index, state) -> {
-                if (share.owns(topic.name(), index) && Replicas.contains(state.replicas, nodeId)) {
-                  LogId id = new LogId(topic.name(), index, topic.id());
-                  assigned.add(new AssignedLog(id, state.directory(nodeId), topicConfig));
-                }
-              });
+          .forEach((index, state) -> {
+            if (share.owns(topic.name(), index) && Replicas.contains(state.replicas, nodeId)) {
+              LogId id = new LogId(topic.name(), index, topic.id());
+              assigned.add(new AssignedLog(id, state.directory(nodeId), topicConfig));
+            }
+          });
     }
     return assigned;
   }

@@ -193,12 +193,11 @@ public final class DirectoryDeletion {
           names.forEach(name -> remove(logDir.directory(), name));
           return names;
         },
-        Reply.onFailure(
-            failure ->
-                LOG.error(
-                    "Cannot remove the directories of deleted partitions in {}",
-                    logDir.directory().path(),
-                    failure)));
+        Reply.onFailure(failure ->
+            LOG.error(
+                "Cannot remove the directories of deleted partitions in {}",
+                logDir.directory().path(),
+                failure)));
   }
 
   private static void remove(Directory directory, String name) {
@@ -225,9 +224,8 @@ public final class DirectoryDeletion {
                       LostTailDirectory.deleteAllOf(topicIds, directory);
                       return directory;
                     },
-                    Reply.onFailure(
-                        failure ->
-                            LOG.error(
-                                "Lost tails in {} cannot be deleted", directory.path(), failure))));
+                    Reply.onFailure(failure ->
+                        LOG.error(
+                            "Lost tails in {} cannot be deleted", directory.path(), failure))));
   }
 }

@@ -88,19 +88,18 @@ public final class JournalFiles {
         clock.monotonicMs() - startMs);
     outcome
         .failed()
-        .forEach(
-            (id, failure) -> {
-              LogDirectory home =
-                  own.holds(id)
-                      ? own
-                      : logDirs.stream().filter(one -> one.holds(id)).findFirst().orElse(null);
-              if (home != null) {
-                unrestored.put(id, new Unrestored(home.directory(), failure));
-                if (!home.equals(own)) {
-                  home.journal().movedFrom.put(id, this);
-                }
-              }
-            });
+        .forEach((id, failure) -> {
+          LogDirectory home =
+              own.holds(id)
+                  ? own
+                  : logDirs.stream().filter(one -> one.holds(id)).findFirst().orElse(null);
+          if (home != null) {
+            unrestored.put(id, new Unrestored(home.directory(), failure));
+            if (!home.equals(own)) {
+              home.journal().movedFrom.put(id, this);
+            }
+          }
+        });
     syncedByReplay.putAll(outcome.syncedEndOffsets());
     hasOldFiles = !unrestored.isEmpty() || !tryToRemove();
   }
@@ -174,7 +173,7 @@ public final class JournalFiles {
       throws IOException {
     if (writers.isEmpty()) {
       removeOldFiles();
-      var unused = LogDirIdentity.require(directory); // an unmounted disk must get no journal
+      var _ = LogDirIdentity.require(directory); // an unmounted disk must get no journal
       long fileBytes = Math.min(maxBytes, directory.totalBytes() / VOLUME_FRACTION) / shards;
       List<JournalWriter> created = new ArrayList<>();
       for (int i = 0; i < shards; i++) {

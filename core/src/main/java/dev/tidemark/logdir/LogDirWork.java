@@ -109,10 +109,9 @@ public final class LogDirWork implements Background {
   }
 
   private static <T> Reply<T> watched(IoWatchdog watchdog, Reply<T> reply) {
-    return reply.via(
-        callback -> {
-          watchdog.onCompleted();
-          callback.run();
-        });
+    return reply.via(callback -> {
+      watchdog.onCompleted();
+      callback.run();
+    });
   }
 }

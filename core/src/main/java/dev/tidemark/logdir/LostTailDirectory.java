@@ -92,7 +92,7 @@ public record LostTailDirectory(Directory parent, String name, String topic, int
 
   /** Deletes a lost tail, and the directory too if it was kept only for that. */
   public void drop(LostTail tail) throws IOException {
-    boolean unused = LostTails.drop(directory(), tail.name());
+    boolean _ = LostTails.drop(directory(), tail.name());
     if (name.endsWith(SUFFIX) && LostTails.listedIn(directory()).isEmpty()) {
       parent.delete(name);
     }

@@ -34,14 +34,13 @@ final class ScrubQueue {
       return;
     }
     Reply<T> unlessTimedOut =
-        reply.via(
-            callback -> {
-              watchdog.onCompleted();
-              isHung = false;
-              if (pending.remove(reply)) {
-                callback.run();
-              }
-            });
+        reply.via(callback -> {
+          watchdog.onCompleted();
+          isHung = false;
+          if (pending.remove(reply)) {
+            callback.run();
+          }
+        });
     watchdog.beforeQueueing();
     shard.background().run(name, work, unlessTimedOut);
     watchdog.onQueued();

@@ -230,10 +230,8 @@ public final class StrayDirectories {
         && logDir.hasUnidentifiedStray(id)
         && !logDir.hasFutureLog(id)
         && logDirs.all().stream()
-            .noneMatch(
-                one ->
-                    one.isCheckpointed(id)
-                        || (one.holds(id) && one.topicIdIn(id.dirName()) != null))) {
+            .noneMatch(one ->
+                one.isCheckpointed(id) || (one.holds(id) && one.topicIdIn(id.dirName()) != null))) {
       replace(image, logDir, id);
     }
   }

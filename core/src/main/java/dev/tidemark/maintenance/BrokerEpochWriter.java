@@ -81,14 +81,13 @@ public final class BrokerEpochWriter {
               BrokerEpochFiles.write(logDir.directory(), stored);
               return stored;
             },
-            Reply.whenDone(
-                failure -> {
-                  if (failure != null) {
-                    LOG.debug("The broker epoch is not stored yet: {}", failure.getMessage());
-                    writtenByDirectory.remove(logDir.directoryId());
-                    retryLater();
-                  }
-                }));
+            Reply.whenDone(failure -> {
+              if (failure != null) {
+                LOG.debug("The broker epoch is not stored yet: {}", failure.getMessage());
+                writtenByDirectory.remove(logDir.directoryId());
+                retryLater();
+              }
+            }));
   }
 
   private void retryLater() {

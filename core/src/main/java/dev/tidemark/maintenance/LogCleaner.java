@@ -78,12 +78,11 @@ public final class LogCleaner {
   public void start() {
     partitions.activeLogs().setCleanerWakeup(this::wake);
     List<LogEditor> manifests = new ArrayList<>();
-    partitions.visitReplicas(
-        replica -> {
-          if (CompactionQueue.mayBeCompacted(replica.log())) {
-            manifests.add(replica.log().manifest());
-          }
-        });
+    partitions.visitReplicas(replica -> {
+      if (CompactionQueue.mayBeCompacted(replica.log())) {
+        manifests.add(replica.log().manifest());
+      }
+    });
     shard
         .background()
         .run(
@@ -387,10 +386,9 @@ public final class LogCleaner {
               cleaner.abandon();
               return cleaner;
             },
-            Reply.onFailure(
-                failure ->
-                    LOG.debug(
-                        "The files of an abandoned compaction remain until the next start: {}",
-                        failure.getMessage())));
+            Reply.onFailure(failure ->
+                LOG.debug(
+                    "The files of an abandoned compaction remain until the next start: {}",
+                    failure.getMessage())));
   }
 }

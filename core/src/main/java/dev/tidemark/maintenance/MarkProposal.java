@@ -33,7 +33,7 @@ record MarkProposal(PartitionReplica role, int leaderEpoch, CompactionMark mark)
     if (role instanceof PartitionLeader leader) {
       leader.compaction().decide(mark);
     } else {
-      boolean unused = role.log().compaction().adopt(mark);
+      boolean _ = role.log().compaction().adopt(mark);
     }
   }
 }

@@ -74,14 +74,13 @@ public final class OverdueRemovals {
   private Stream<OverdueRemoval> describe(Map<PartitionLog, Due> all, boolean isCompaction) {
     long nowMs = clock.monotonicMs();
     return all.entrySet().stream()
-        .map(
-            one ->
-                new OverdueRemoval(
-                    one.getKey().id().topic(),
-                    one.getKey().id().partition(),
-                    isCompaction,
-                    nowMs - one.getValue().sinceMs,
-                    one.getValue().obstacle.name()));
+        .map(one ->
+            new OverdueRemoval(
+                one.getKey().id().topic(),
+                one.getKey().id().partition(),
+                isCompaction,
+                nowMs - one.getValue().sinceMs,
+                one.getValue().obstacle.name()));
   }
 
   public void visit(MetricVisitor visitor) {

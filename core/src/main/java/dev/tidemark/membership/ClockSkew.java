@@ -110,7 +110,7 @@ public final class ClockSkew {
   /** Wraps a clock of application time, which a test may have advanced. */
   public Clock guard(Clock application) {
     return new Clock() {
-      /** Never far behind, or what it stamps would expire as soon as the clock is corrected. */
+      // Never far behind, or what it stamps would expire as soon as the clock is corrected.
       @Override
       public long wallMs() {
         return application.wallMs() - Math.min(0, excessiveMs(stampAheadMs));

@@ -101,17 +101,16 @@ public final class ClusterPartitionCalls implements LedPartitionCalls, MetadataL
     List<LogId> ids = List.copyOf(replicas.keySet());
     AlterPartitionRequestData request =
         new AlterPartitionRequestData().setBrokerId(nodeId).setBrokerEpoch(ownEpoch.getAsLong());
-    replicas.forEach(
-        (id, withdrawal) -> {
-          AlterPartitionRequestData.TopicData topic =
-              renewal(id, requireNonNull(state(id)), withdrawal.mayBeIntact()).topics().get(0);
-          AlterPartitionRequestData.PartitionData partition = topic.partitions().get(0);
-          partition.setLeaderEpoch(withdrawal.fetchedEpoch()).setNewIsrWithEpochs(List.of());
-          if (!withdrawal.isolatedPeers().isEmpty()) {
-            RenewedLeadership.putIsolatedPeers(partition, withdrawal.isolatedPeers());
-          }
-          request.topics().add(topic);
-        });
+    replicas.forEach((id, withdrawal) -> {
+      AlterPartitionRequestData.TopicData topic =
+          renewal(id, requireNonNull(state(id)), withdrawal.mayBeIntact()).topics().get(0);
+      AlterPartitionRequestData.PartitionData partition = topic.partitions().get(0);
+      partition.setLeaderEpoch(withdrawal.fetchedEpoch()).setNewIsrWithEpochs(List.of());
+      if (!withdrawal.isolatedPeers().isEmpty()) {
+        RenewedLeadership.putIsolatedPeers(partition, withdrawal.isolatedPeers());
+      }
+      request.topics().add(topic);
+    });
     channel.send(
         ApiKeys.ALTER_PARTITION,
         request,

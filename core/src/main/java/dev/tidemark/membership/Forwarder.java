@@ -94,7 +94,7 @@ public final class Forwarder {
 
     @Override
     public void onFailed(PeerConnection.Failure failure) {
-      var unused = data.timers().schedule(RETRY_MS, () -> callback.onFailed(failure));
+      var _ = data.timers().schedule(RETRY_MS, () -> callback.onFailed(failure));
     }
   }
 
@@ -194,7 +194,7 @@ public final class Forwarder {
 
     private ApiMessage parse(ByteBuffer inner) {
       ApiKeys api = header.apiKey();
-      var unused = ResponseHeader.parse(inner, api.responseHeaderVersion(header.apiVersion()));
+      var _ = ResponseHeader.parse(inner, api.responseHeaderVersion(header.apiVersion()));
       return AbstractResponse.parseResponse(api, new ByteBufferAccessor(inner), header.apiVersion())
           .data();
     }

@@ -53,12 +53,11 @@ final class HandoverFollowers {
         .keySet()
         .removeIf(one -> one.follower.isStopped() || one.follower.leaderEpoch() != one.leaderEpoch);
     List<Runnable> due = new ArrayList<>();
-    fetching.forEach(
-        (one, deferred) -> {
-          if (hasLostLeader(one.follower) || elapsedMs >= deferred.deadlineMs) {
-            due.add(deferred.applyRole);
-          }
-        });
+    fetching.forEach((one, deferred) -> {
+      if (hasLostLeader(one.follower) || elapsedMs >= deferred.deadlineMs) {
+        due.add(deferred.applyRole);
+      }
+    });
     if (!fetching.isEmpty()) {
       timers.schedule(CHECK_INTERVAL_MS, this::check);
     }

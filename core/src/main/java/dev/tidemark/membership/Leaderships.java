@@ -50,10 +50,9 @@ public final class Leaderships {
   private static boolean takesFrom(TopicDelta topic, int brokerId) {
     TopicImage before = topic.image();
     return topic.partitionChanges().entrySet().stream()
-        .anyMatch(
-            change ->
-                change.getValue().leader != brokerId
-                    && leads(before.partitions().get(change.getKey()), brokerId));
+        .anyMatch(change ->
+            change.getValue().leader != brokerId
+                && leads(before.partitions().get(change.getKey()), brokerId));
   }
 
   private static boolean leads(@Nullable PartitionRegistration partition, int brokerId) {

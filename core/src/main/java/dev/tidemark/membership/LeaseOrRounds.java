@@ -224,7 +224,7 @@ public final class LeaseOrRounds implements LeaderProofs {
       shard.timers().schedule(TICK_MS, this::tick);
       isTicking = true;
       Probe.LEASE_LAPSED.reached();
-      long unused = rounds.request();
+      long _ = rounds.request();
       requestRenewal.run();
     }
   }
@@ -240,7 +240,7 @@ public final class LeaseOrRounds implements LeaderProofs {
       graceStartMs = nowMs;
     }
     lastTickMs = nowMs;
-    long unused = rounds.request();
+    long _ = rounds.request();
     check();
     hasServingLeader = false;
     forEachLeader.accept(this::failWritesIfUnproven);

@@ -59,12 +59,11 @@ public final class ConfigRules {
 
   private static Map<String, String> withoutNulls(Map<String, @Nullable String> proposed) {
     Map<String, String> values = new TreeMap<>();
-    proposed.forEach(
-        (key, value) -> {
-          if (value != null) {
-            values.put(key, value);
-          }
-        });
+    proposed.forEach((key, value) -> {
+      if (value != null) {
+        values.put(key, value);
+      }
+    });
     return values;
   }
 

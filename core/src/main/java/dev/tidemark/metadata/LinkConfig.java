@@ -246,7 +246,7 @@ public record LinkConfig(
 
   /** Compiles the pattern of a link's topics or groups, which must match a whole name. */
   public static Predicate<String> compile(String regex) {
-    RegexLimit unused = RegexLimit.check(regex);
+    RegexLimit _ = RegexLimit.check(regex);
     return com.google.re2j.Pattern.compile(regex)::matches;
   }
 

@@ -59,11 +59,10 @@ public final class MetadataBootstrap {
       MetadataLog log, List<ApiMessageAndVersion> records, MetadataLog.Listener listener)
       throws IOException {
     boolean[] found = {false};
-    log.start(
-        batch -> {
-          found[0] = true;
-          listener.onCommit(batch);
-        });
+    log.start(batch -> {
+      found[0] = true;
+      listener.onCommit(batch);
+    });
     if (found[0]) {
       return;
     }

@@ -43,8 +43,7 @@ public final class MetricTotals implements MetricVisitor {
   public void visit(MetricVisitor visitor) {
     gauges.forEach((series, value) -> visitor.gauge(series.name, series.labels, value));
     counters.forEach((series, value) -> visitor.counter(series.name, series.labels, value));
-    summaries.forEach(
-        (series, one) ->
-            visitor.latency(series.name, series.labels, one.quantiles, one.sample, one.unitMs));
+    summaries.forEach((series, one) ->
+        visitor.latency(series.name, series.labels, one.quantiles, one.sample, one.unitMs));
   }
 }

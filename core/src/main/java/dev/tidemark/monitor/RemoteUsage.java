@@ -41,12 +41,11 @@ public record RemoteUsage(
     snapshots.stream()
         .flatMap(snapshot -> snapshot.replicas().stream())
         .filter(one -> one.leader() != null && one.remote() != null)
-        .forEach(
-            one ->
-                leaders.merge(
-                    one.topicPartition(),
-                    one,
-                    BinaryOperator.maxBy(Comparator.comparingInt(ReplicaStatus::leaderEpoch))));
+        .forEach(one ->
+            leaders.merge(
+                one.topicPartition(),
+                one,
+                BinaryOperator.maxBy(Comparator.comparingInt(ReplicaStatus::leaderEpoch))));
     return leaders.values();
   }
 

@@ -103,15 +103,14 @@ final class ReplicationHistory implements MetadataListener, ReplicaEvents {
     for (TopicDelta topic : topics.changedTopics().values()) {
       topic
           .partitionChanges()
-          .forEach(
-              (index, after) -> {
-                PartitionRegistration before = topic.image().partitions().get(index);
-                if (before != null && share.owns(topic.name(), index)) {
-                  LogId id = new LogId(topic.name(), index, topic.id());
-                  compareLeaders(id, before, after);
-                  compareIsrs(id, before, after);
-                }
-              });
+          .forEach((index, after) -> {
+            PartitionRegistration before = topic.image().partitions().get(index);
+            if (before != null && share.owns(topic.name(), index)) {
+              LogId id = new LogId(topic.name(), index, topic.id());
+              compareLeaders(id, before, after);
+              compareIsrs(id, before, after);
+            }
+          });
     }
   }
 

@@ -184,17 +184,15 @@ public final class ShardMonitor {
     }
     TopicPartition after = query.after();
     if (after != null) {
-      selected.removeIf(
-          replica -> {
-            LogId id = replica.log().id();
-            return ORDER.compare(new TopicPartition(id.topic(), id.partition()), after) <= 0;
-          });
+      selected.removeIf(replica -> {
+        LogId id = replica.log().id();
+        return ORDER.compare(new TopicPartition(id.topic(), id.partition()), after) <= 0;
+      });
     }
     if (query.troubledOnly()) {
-      selected.removeIf(
-          replica ->
-              !((replica instanceof PartitionLeader || replica.log().config().isTiered())
-                  && status(replica).needsDiagnosis()));
+      selected.removeIf(replica ->
+          !((replica instanceof PartitionLeader || replica.log().config().isTiered())
+              && status(replica).needsDiagnosis()));
     }
     return selected;
   }

@@ -81,10 +81,9 @@ public final class SnapshotField {
         request.topics() == null
             ? null
             : request.topics().stream()
-                .flatMap(
-                    topic ->
-                        topic.partitions().stream()
-                            .map(index -> new TopicPartition(topic.topic(), index)))
+                .flatMap(topic ->
+                    topic.partitions().stream()
+                        .map(index -> new TopicPartition(topic.topic(), index)))
                 .toList();
     return new SnapshotQuery(
         partitions,

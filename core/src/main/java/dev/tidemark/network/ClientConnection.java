@@ -397,11 +397,10 @@ public final class ClientConnection implements Connection.Listener, RequestOwner
     }
     drainOnce(false);
     if (!draining && !startScheduled && mayStartQueued()) {
-      shard.execute(
-          () -> {
-            startScheduled = false;
-            drainOnce(true);
-          });
+      shard.execute(() -> {
+        startScheduled = false;
+        drainOnce(true);
+      });
       startScheduled = true;
     }
   }

@@ -74,7 +74,7 @@ final class ConnectionQuota {
     long holdMs = quota.holdMs(request);
     if (holdMs > 0) {
       request.suspend();
-      var unused =
+      var _ =
           shard
               .timers()
               .schedule(holdMs, () -> request.resume(() -> afterHold(quota, request, handling)));

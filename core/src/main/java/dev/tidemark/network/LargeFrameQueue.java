@@ -40,12 +40,11 @@ final class LargeFrameQueue {
     task.background.run(
         queue,
         () -> LargeRequests.read(task.frame),
-        task.reply.via(
-            callback -> {
-              busy = false;
-              readNext();
-              callback.run();
-            }));
+        task.reply.via(callback -> {
+          busy = false;
+          readNext();
+          callback.run();
+        }));
     busy = true;
   }
 

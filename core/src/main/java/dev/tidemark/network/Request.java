@@ -420,16 +420,15 @@ public final class Request {
    * handling} suspends the request again.
    */
   public void resume(Runnable handling) {
-    runContinuation(
-        () -> {
-          suspended = false;
-          Failures.runOrUndo(
-              handling::run,
-              () -> suspended = true); // the next request must not start before this one has failed
-          if (!suspended) {
-            endSuspension();
-          }
-        });
+    runContinuation(() -> {
+      suspended = false;
+      Failures.runOrUndo(
+          handling::run,
+          () -> suspended = true); // the next request must not start before this one has failed
+      if (!suspended) {
+        endSuspension();
+      }
+    });
   }
 
   /**

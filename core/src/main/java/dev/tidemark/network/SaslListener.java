@@ -61,7 +61,7 @@ public final class SaslListener {
           .next()
           .evict();
     }
-    pending.computeIfAbsent(address, unused -> new LinkedHashSet<>()).add(session);
+    pending.computeIfAbsent(address, _ -> new LinkedHashSet<>()).add(session);
     pendingCount++;
   }
 

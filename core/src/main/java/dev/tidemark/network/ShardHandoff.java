@@ -79,12 +79,11 @@ final class ShardHandoff implements RequestOwner {
   public boolean interceptResponse(Request request, ApiMessage response) {
     long tookNs = workedSoFarNs();
     var condition = request.sendCondition();
-    onOrigin(
-        source -> {
-          source.sendOnlyIf(condition);
-          source.chargeTime(tookNs);
-          source.respond(response);
-        });
+    onOrigin(source -> {
+      source.sendOnlyIf(condition);
+      source.chargeTime(tookNs);
+      source.respond(response);
+    });
     return true;
   }
 

@@ -228,14 +228,13 @@ final class SlicedRequest implements RequestOwner {
     inFlight.clear();
     // Defer: the caller may be a partition leader, and the connection's next request must not
     // re-enter it.
-    shard.execute(
-        () -> {
-          if (closeReason != null) {
-            whole.closeConnection(closeReason);
-          }
-          completion.run();
-          whole.endSuspension();
-        });
+    shard.execute(() -> {
+      if (closeReason != null) {
+        whole.closeConnection(closeReason);
+      }
+      completion.run();
+      whole.endSuspension();
+    });
     cancelled.forEach(Request::abandon);
   }
 

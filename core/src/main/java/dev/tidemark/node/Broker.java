@@ -285,15 +285,14 @@ public final class Broker {
       List<BrokerIncarnation.Listener> advertised,
       List<BrokerIncarnation.Listener> advertisedController,
       Reply<Broker> reply) {
-    control.execute(
-        () ->
-            Failures.tryRun(
-                () -> {
-                  NodeOutcome reported = new NodeOutcome(reply, fatalErrorHandler);
-                  startControl(advertised, advertisedController, reported);
-                  controlPlane.reportTo(reported);
-                },
-                e -> data.execute(() -> reply.fail(e))));
+    control.execute(() ->
+        Failures.tryRun(
+            () -> {
+              NodeOutcome reported = new NodeOutcome(reply, fatalErrorHandler);
+              startControl(advertised, advertisedController, reported);
+              controlPlane.reportTo(reported);
+            },
+            e -> data.execute(() -> reply.fail(e))));
   }
 
   /**
@@ -426,15 +425,14 @@ public final class Broker {
    * brokers can still reach this node. Also succeeds if the handover times out.
    */
   public void controlledShutdown(Reply<Broker> reply) {
-    data.execute(
-        () -> {
-          Membership joined = membership;
-          if (joined == null) {
-            reply.succeed(this);
-          } else {
-            joined.lifecycle().startControlledShutdown(() -> reply.succeed(this));
-          }
-        });
+    data.execute(() -> {
+      Membership joined = membership;
+      if (joined == null) {
+        reply.succeed(this);
+      } else {
+        joined.lifecycle().startControlledShutdown(() -> reply.succeed(this));
+      }
+    });
   }
 
   private void stopControl(Reply<Broker> reply) {
@@ -442,17 +440,14 @@ public final class Broker {
     if (joined != null) {
       joined.controller().close();
     }
-    control.execute(
-        () ->
-            controlPlane.close(
-                failure ->
-                    data.execute(
-                        () -> {
-                          if (failure == null) {
-                            reply.succeed(this);
-                          } else {
-                            reply.fail(failure);
-                          }
-                        })));
+    control.execute(() ->
+        controlPlane.close(failure ->
+            data.execute(() -> {
+              if (failure == null) {
+                reply.succeed(this);
+              } else {
+                reply.fail(failure);
+              }
+            })));
   }
 }

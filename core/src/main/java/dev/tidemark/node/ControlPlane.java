@@ -198,24 +198,22 @@ final class ControlPlane {
       ControllerHandlers.register(
           registry, localController, raft, probe, config, identity, control);
       // A replaced disk fetches whenever it is started, and would pass for the node's new one.
-      raft.hideObservers(
-          (id, directoryId) ->
-              ReplacedDirectories.containsAny(committed(), id, List.of(directoryId)));
+      raft.hideObservers((id, directoryId) ->
+          ReplacedDirectories.containsAny(committed(), id, List.of(directoryId)));
       localController.manageMembers(
           raft, quorumConfig(identity, advertised, stored), dialers.quorum());
     }
     FormatUpgrade format = new FormatUpgrade(logDir, identity);
-    localController.onCommit(
-        () -> {
-          format.onCommit(committed());
-          if (isReplaced()) {
-            control.timers().schedule(CATCH_UP_MS, this::stopAsReplaced);
-          }
-          // Old records name voters that may be gone.
-          if (!committed().cluster().controllers().isEmpty()) {
-            control.execute(() -> controllers.update(isCaughtUp() ? voters() : List.of()));
-          }
-        });
+    localController.onCommit(() -> {
+      format.onCommit(committed());
+      if (isReplaced()) {
+        control.timers().schedule(CATCH_UP_MS, this::stopAsReplaced);
+      }
+      // Old records name voters that may be gone.
+      if (!committed().cluster().controllers().isEmpty()) {
+        control.execute(() -> controllers.update(isCaughtUp() ? voters() : List.of()));
+      }
+    });
     localController.start();
   }
 
@@ -376,7 +374,7 @@ final class ControlPlane {
     MetadataLog open = log;
     if (open instanceof RaftMetadataLog && open.state().leaderId() == config.nodeId()) {
       open.resign();
-      var unused = control.timers().schedule(RESIGN_MS, () -> done.accept(closeLog(open)));
+      var _ = control.timers().schedule(RESIGN_MS, () -> done.accept(closeLog(open)));
     } else {
       done.accept(closeLog(open));
     }

@@ -67,11 +67,10 @@ public final class ControllerMetrics {
         List.of(),
         uncleanElections.getAsLong());
     LastBackup.of(image, clock.wallMs())
-        .ifPresent(
-            last -> {
-              visitor.gauge("tidemark_backup_age_seconds", List.of(), last.ageMs() / 1000);
-              visitor.gauge("tidemark_backup_max_age_seconds", List.of(), last.maxAgeMs() / 1000);
-            });
+        .ifPresent(last -> {
+          visitor.gauge("tidemark_backup_age_seconds", List.of(), last.ageMs() / 1000);
+          visitor.gauge("tidemark_backup_max_age_seconds", List.of(), last.maxAgeMs() / 1000);
+        });
   }
 
   private static void gauge(MetricVisitor visitor, String name, long value) {

@@ -157,14 +157,13 @@ final class DataShards {
             fatalErrorHandler);
     all =
         IntStream.range(0, count)
-            .mapToObj(
-                i ->
-                    new DataShard(
-                        shared,
-                        new ShardCalls<>(used, i, index -> all.get(index)),
-                        i == 0 ? view : new MetadataView(view.image()),
-                        dialers.brokers().get(i),
-                        dialers.linksOf(i, used.get(i))))
+            .mapToObj(i ->
+                new DataShard(
+                    shared,
+                    new ShardCalls<>(used, i, index -> all.get(index)),
+                    i == 0 ? view : new MetadataView(view.image()),
+                    dialers.brokers().get(i),
+                    dialers.linksOf(i, used.get(i))))
             .toList();
     ShardCalls<DataShard> shards = all.get(0).shards();
     running =
@@ -184,23 +183,21 @@ final class DataShards {
         .onStorageFailure(node.shards.local().storage().logs()::suspectMetadataLogDir);
     membership
         .lifecycle()
-        .shardStatus(
-            done ->
-                node.shards.<ShardStatus>gather(
-                    (shard, status) -> status.accept(shard.status()), done, ShardCalls::rethrow));
+        .shardStatus(done ->
+            node.shards.<ShardStatus>gather(
+                (shard, status) -> status.accept(shard.status()), done, ShardCalls::rethrow));
     if (!config.cluster().isStandalone()) { // otherwise no other replica could be elected
       membership.lifecycle().logDirStates(node.storage::logDirStates);
     }
     node.services.monitor().reportClockSkew(clockSkew::excessiveMs);
     DynamicBrokerConfig dynamic = new DynamicBrokerConfig(config, controls.connectionBounds());
-    dynamic.onCleanerConfig(
-        cleaner -> {
-          // A shard compacts one log at a time, so further permits would only shrink the buffers.
-          node.storage.cleanerPermit().setMaxHolders(Math.min(cleaner.threads(), count));
-          for (int i = 0; i < count; i++) {
-            node.shards.run(i, shard -> shard.storage().onCleanerConfig(cleaner));
-          }
-        });
+    dynamic.onCleanerConfig(cleaner -> {
+      // A shard compacts one log at a time, so further permits would only shrink the buffers.
+      node.storage.cleanerPermit().setMaxHolders(Math.min(cleaner.threads(), count));
+      for (int i = 0; i < count; i++) {
+        node.shards.run(i, shard -> shard.storage().onCleanerConfig(cleaner));
+      }
+    });
     dynamic.apply(view.image());
     view.addListener(dynamic);
   }
@@ -246,11 +243,10 @@ final class DataShards {
       return;
     }
     // Let the shards handle the messages in flight between them before their logs close.
-    whenApplied(
-        () ->
-            node.shards.<Boolean>gather(
-                (shard, stopped) -> shard.stop(() -> stopped.accept(true)),
-                stopped -> node.storage.markClean(brokerEpoch, whenClosed),
-                ShardCalls::rethrow));
+    whenApplied(() ->
+        node.shards.<Boolean>gather(
+            (shard, stopped) -> shard.stop(() -> stopped.accept(true)),
+            stopped -> node.storage.markClean(brokerEpoch, whenClosed),
+            ShardCalls::rethrow));
   }
 }

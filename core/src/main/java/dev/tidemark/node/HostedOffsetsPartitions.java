@@ -210,10 +210,9 @@ final class HostedOffsetsPartitions implements OffsetsPartitions {
     }
     // Notify in a later event, because the coordinator's append that moved the high watermark may
     // not have returned yet.
-    shard.execute(
-        () ->
-            List.copyOf(registered)
-                .forEach(one -> one.onHighWatermark(partition, replica.highWatermark())));
+    shard.execute(() ->
+        List.copyOf(registered)
+            .forEach(one -> one.onHighWatermark(partition, replica.highWatermark())));
     return true;
   }
 

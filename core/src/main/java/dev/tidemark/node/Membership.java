@@ -61,9 +61,8 @@ final class Membership {
             data,
             owner);
     lifecycle.shardCount(shards::count);
-    lifecycle.whenAcknowledged(
-        response ->
-            shards.clockSkew().onHeartbeat(response, view.image().cluster().brokers().size() > 1));
+    lifecycle.whenAcknowledged(response ->
+        shards.clockSkew().onHeartbeat(response, view.image().cluster().brokers().size() > 1));
   }
 
   String clusterId() {

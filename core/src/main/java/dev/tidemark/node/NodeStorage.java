@@ -131,18 +131,16 @@ final class NodeStorage {
           .run(
               LogDirWork.CHECKPOINTS,
               () -> {
-                boolean unused = logDir.journal().tryToRemove();
+                boolean _ = logDir.journal().tryToRemove();
                 BrokerEpochFiles.writeCleanMarker(logDir.directory(), brokerEpoch);
                 return logDir;
               },
-              Reply.whenDone(
-                  failure -> {
-                    if (failure != null) {
-                      LOG.error(
-                          "Failed to write the clean shutdown marker: {}", failure.getMessage());
-                    }
-                    join.arrive();
-                  }));
+              Reply.whenDone(failure -> {
+                if (failure != null) {
+                  LOG.error("Failed to write the clean shutdown marker: {}", failure.getMessage());
+                }
+                join.arrive();
+              }));
     }
   }
 

@@ -291,14 +291,13 @@ final class ShardStorage {
               done.run();
             });
     // Another thread closes the logs, so every pending sync must complete on this shard first.
-    logs.afterSyncs(
-        () -> {
-          if (wasOpen) {
-            shutdown.close(open, unclean);
-          } else { // some logs are not recovered yet, so the old checkpoint must stay
-            new LogCloser(shard, List.of(), failure -> done.run()).close(List.of(), open);
-          }
-        });
+    logs.afterSyncs(() -> {
+      if (wasOpen) {
+        shutdown.close(open, unclean);
+      } else { // some logs are not recovered yet, so the old checkpoint must stay
+        new LogCloser(shard, List.of(), failure -> done.run()).close(List.of(), open);
+      }
+    });
   }
 
   /** Callable from any thread. */

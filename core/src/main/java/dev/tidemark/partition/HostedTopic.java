@@ -73,7 +73,7 @@ public final class HostedTopic {
   /** Creates the first pending partition, if any. */
   void createNext(Function<AssignedLog, @Nullable HostedReplica> factory) {
     if (pending != null && !pending.isEmpty()) {
-      HostedReplica unused = afterCreate(factory.apply(pending.pollFirstEntry().getValue()));
+      HostedReplica _ = afterCreate(factory.apply(pending.pollFirstEntry().getValue()));
     }
   }
 

@@ -465,24 +465,22 @@ public final class Partitions implements LedPartitions {
 
   /** Visits the roles of all replicas, ordered by topic name and partition. */
   public void forEach(Consumer<PartitionReplica> action) {
-    forEachReplica(
-        replica -> {
-          PartitionReplica role = replica.role();
-          if (role != null) {
-            action.accept(role);
-          }
-        });
+    forEachReplica(replica -> {
+      PartitionReplica role = replica.role();
+      if (role != null) {
+        action.accept(role);
+      }
+    });
   }
 
   /** Visits all leaders, ordered by topic name and partition. */
   public void forEachLeader(Consumer<PartitionLeader> action) {
-    forEachReplica(
-        replica -> {
-          PartitionLeader leader = replica.leader();
-          if (leader != null) {
-            action.accept(leader);
-          }
-        });
+    forEachReplica(replica -> {
+      PartitionLeader leader = replica.leader();
+      if (leader != null) {
+        action.accept(leader);
+      }
+    });
   }
 
   /** Whether this broker runs the schema registry. */

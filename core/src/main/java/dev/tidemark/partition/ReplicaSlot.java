@@ -80,7 +80,6 @@ public final class ReplicaSlot {
     return requireNonNull(damage);
   }
 
-  /** Callable from any thread. */
   /** How the replica that was last hosted here ended, if it was the leader. */
   public @Nullable LedEnd ledEnd() {
     return ledEnd;

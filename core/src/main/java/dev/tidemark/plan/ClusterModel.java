@@ -49,11 +49,10 @@ public record ClusterModel(List<Broker> brokers, List<Partition> partitions) {
           for (var topic : dir.topics()) {
             topic
                 .partitions()
-                .forEach(
-                    one ->
-                        sizes.put(
-                            new TopicPartition(topic.name(), one.partitionIndex()),
-                            one.partitionSize()));
+                .forEach(one ->
+                    sizes.put(
+                        new TopicPartition(topic.name(), one.partitionIndex()),
+                        one.partitionSize()));
           }
           dirs.add(new LogDir(dir.totalBytes(), dir.usableBytes(), sizes));
         }

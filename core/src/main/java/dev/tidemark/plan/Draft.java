@@ -197,10 +197,9 @@ final class Draft {
       partition.replicas.forEach(broker -> bytes[broker.index] += partition.bytes);
     }
     return brokers.stream()
-        .map(
-            one ->
-                new Plan.Share(
-                    one.replicas(true) + one.replicas(false), leaders[one.index], bytes[one.index]))
+        .map(one ->
+            new Plan.Share(
+                one.replicas(true) + one.replicas(false), leaders[one.index], bytes[one.index]))
         .toList();
   }
 

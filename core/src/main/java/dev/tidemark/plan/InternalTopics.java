@@ -34,18 +34,17 @@ public final class InternalTopics {
     long active =
         cluster.brokers().stream().filter(one -> one.state() == ClusterModel.State.ACTIVE).count();
     Map<String, Integer> factors = new TreeMap<>();
-    FACTOR_KEYS.forEach(
-        (topic, key) -> {
-          int factor = fullFactor(key, brokerConfigs);
-          var sizes =
-              cluster.partitions().stream()
-                  .filter(one -> one.id().topic().equals(topic))
-                  .mapToInt(one -> one.target().size())
-                  .summaryStatistics();
-          if (sizes.getMin() < factor && sizes.getMax() <= factor && factor <= active) {
-            factors.put(topic, factor);
-          }
-        });
+    FACTOR_KEYS.forEach((topic, key) -> {
+      int factor = fullFactor(key, brokerConfigs);
+      var sizes =
+          cluster.partitions().stream()
+              .filter(one -> one.id().topic().equals(topic))
+              .mapToInt(one -> one.target().size())
+              .summaryStatistics();
+      if (sizes.getMin() < factor && sizes.getMax() <= factor && factor <= active) {
+        factors.put(topic, factor);
+      }
+    });
     return factors;
   }
 

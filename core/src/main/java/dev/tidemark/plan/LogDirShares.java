@@ -27,10 +27,9 @@ final class LogDirShares {
     ClusterModel.LogDir first = dirs.get(0);
     return first.totalBytes() - first.freeBytes() >= held
         && dirs.stream()
-            .allMatch(
-                dir ->
-                    dir.totalBytes() == first.totalBytes()
-                        && Math.abs(dir.freeBytes() - first.freeBytes()) <= held / DRIFT_DIVISOR);
+            .allMatch(dir ->
+                dir.totalBytes() == first.totalBytes()
+                    && Math.abs(dir.freeBytes() - first.freeBytes()) <= held / DRIFT_DIVISOR);
   }
 
   /** The directory's share of the new replicas' bytes, with the largest of them as a margin. */

@@ -26,19 +26,16 @@ final class RackSpread {
   private static void addRack(Draft draft, DraftPartition partition, int maxDiskPercent) {
     Comparator<DraftBroker> lightest = draft.lightestFor(partition);
     partition.replicas.stream()
-        .filter(
-            from ->
-                !DraftPartition.addsRack(partition.replicas, from, from)
-                    && draft.isFree(partition, from))
+        .filter(from ->
+            !DraftPartition.addsRack(partition.replicas, from, from)
+                && draft.isFree(partition, from))
         .max(lightest)
-        .ifPresent(
-            from ->
-                draft.destinations.stream()
-                    .filter(
-                        to ->
-                            partition.rackChange(from, to) > 0
-                                && draft.canMove(partition, from, to, maxDiskPercent))
-                    .min(lightest)
-                    .ifPresent(to -> draft.move(partition, from, to, Plan.Reason.RACKS)));
+        .ifPresent(from ->
+            draft.destinations.stream()
+                .filter(to ->
+                    partition.rackChange(from, to) > 0
+                        && draft.canMove(partition, from, to, maxDiskPercent))
+                .min(lightest)
+                .ifPresent(to -> draft.move(partition, from, to, Plan.Reason.RACKS)));
   }
 }

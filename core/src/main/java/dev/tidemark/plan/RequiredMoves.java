@@ -32,10 +32,9 @@ final class RequiredMoves {
     // The largest go first: they are the hardest to fit, and the small ones even out the rest.
     List<DraftPartition> pending =
         draft.movable.stream()
-            .filter(
-                one ->
-                    factor.applyAsInt(one) != one.replicas.size()
-                        || one.replicas.stream().anyMatch(broker -> broker.isLeaving))
+            .filter(one ->
+                factor.applyAsInt(one) != one.replicas.size()
+                    || one.replicas.stream().anyMatch(broker -> broker.isLeaving))
             .sorted(Comparator.comparingLong(one -> -one.weight()))
             .toList();
     Map<Plan.Cause, List<String>> blocked = new TreeMap<>();

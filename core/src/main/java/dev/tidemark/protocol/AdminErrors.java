@@ -41,36 +41,42 @@ public final class AdminErrors {
   }
 
   private void collect(ApiMessage response) {
-    if (response instanceof CreateTopicsResponseData data) {
-      data.topics().forEach(one -> add(one.name(), one.errorCode(), one.errorMessage()));
-    } else if (response instanceof DeleteTopicsResponseData data) {
-      data.responses().forEach(one -> add(one.name(), one.errorCode(), one.errorMessage()));
-    } else if (response instanceof CreatePartitionsResponseData data) {
-      data.results().forEach(one -> add(one.name(), one.errorCode(), one.errorMessage()));
-    } else if (response instanceof IncrementalAlterConfigsResponseData data) {
-      data.responses().forEach(one -> add(one.resourceName(), one.errorCode(), one.errorMessage()));
-    } else if (response instanceof AlterPartitionReassignmentsResponseData data) {
-      add("", data.errorCode(), data.errorMessage());
-      for (var topic : data.responses()) {
-        for (var one : topic.partitions()) {
-          add(topic.name() + "-" + one.partitionIndex(), one.errorCode(), one.errorMessage());
+    switch (response) {
+      case CreateTopicsResponseData data ->
+          data.topics().forEach(one -> add(one.name(), one.errorCode(), one.errorMessage()));
+      case DeleteTopicsResponseData data ->
+          data.responses().forEach(one -> add(one.name(), one.errorCode(), one.errorMessage()));
+      case CreatePartitionsResponseData data ->
+          data.results().forEach(one -> add(one.name(), one.errorCode(), one.errorMessage()));
+      case IncrementalAlterConfigsResponseData data ->
+          data.responses()
+              .forEach(one -> add(one.resourceName(), one.errorCode(), one.errorMessage()));
+      case AlterPartitionReassignmentsResponseData data -> {
+        add("", data.errorCode(), data.errorMessage());
+        for (var topic : data.responses()) {
+          for (var one : topic.partitions()) {
+            add(topic.name() + "-" + one.partitionIndex(), one.errorCode(), one.errorMessage());
+          }
         }
       }
-    } else if (response instanceof ElectLeadersResponseData data) {
-      add("", data.errorCode(), null);
-      for (var topic : data.replicaElectionResults()) {
-        for (var one : topic.partitionResult()) {
-          add(topic.topic() + "-" + one.partitionId(), one.errorCode(), one.errorMessage());
+      case ElectLeadersResponseData data -> {
+        add("", data.errorCode(), null);
+        for (var topic : data.replicaElectionResults()) {
+          for (var one : topic.partitionResult()) {
+            add(topic.topic() + "-" + one.partitionId(), one.errorCode(), one.errorMessage());
+          }
         }
       }
-    } else if (response instanceof DeleteRecordsResponseData data) {
-      for (var topic : data.topics()) {
-        for (var one : topic.partitions()) {
-          add(topic.name() + "-" + one.partitionIndex(), one.errorCode(), null);
+      case DeleteRecordsResponseData data -> {
+        for (var topic : data.topics()) {
+          for (var one : topic.partitions()) {
+            add(topic.name() + "-" + one.partitionIndex(), one.errorCode(), null);
+          }
         }
       }
-    } else {
-      throw new IllegalArgumentException("unsupported response " + response.getClass().getName());
+      default ->
+          throw new IllegalArgumentException(
+              "unsupported response " + response.getClass().getName());
     }
   }
 

@@ -52,9 +52,8 @@ public final class AdminRequests {
             .setName(name)
             .setNumPartitions(partitions)
             .setReplicationFactor((short) replicas);
-    configs.forEach(
-        (key, value) ->
-            topic.configs().add(new CreatableTopicConfig().setName(key).setValue(value)));
+    configs.forEach((key, value) ->
+        topic.configs().add(new CreatableTopicConfig().setName(key).setValue(value)));
     var request = new CreateTopicsRequestData();
     request.topics().add(topic);
     return request;
@@ -119,11 +118,10 @@ public final class AdminRequests {
     ElectionType type = isUnclean ? ElectionType.UNCLEAN : ElectionType.PREFERRED;
     var request = new ElectLeadersRequestData().setElectionType(type.value);
     byTopic(partitions)
-        .forEach(
-            (topic, indexes) ->
-                request
-                    .topicPartitions()
-                    .add(new TopicPartitions().setTopic(topic).setPartitions(indexes)));
+        .forEach((topic, indexes) ->
+            request
+                .topicPartitions()
+                .add(new TopicPartitions().setTopic(topic).setPartitions(indexes)));
     return request;
   }
 

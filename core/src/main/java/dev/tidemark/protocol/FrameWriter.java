@@ -42,17 +42,20 @@ final class FrameWriter implements Writable {
 
   @Override
   public void writeRecords(BaseRecords records) {
-    if (records instanceof FileRecords file) {
-      endPart();
-      parts.add(new OutboundFrame.Slice(file.slice()));
-    } else if (records instanceof MemoryRecords memory) {
-      endPart();
-      parts.add(new OutboundFrame.Bytes(memory.buffer()));
-    } else if (records instanceof UnalignedMemoryRecords memory) {
-      endPart();
-      parts.add(new OutboundFrame.Bytes(memory.buffer()));
-    } else {
-      throw new IllegalArgumentException("cannot send records of " + records.getClass());
+    switch (records) {
+      case FileRecords file -> {
+        endPart();
+        parts.add(new OutboundFrame.Slice(file.slice()));
+      }
+      case MemoryRecords memory -> {
+        endPart();
+        parts.add(new OutboundFrame.Bytes(memory.buffer()));
+      }
+      case UnalignedMemoryRecords memory -> {
+        endPart();
+        parts.add(new OutboundFrame.Bytes(memory.buffer()));
+      }
+      default -> throw new IllegalArgumentException("cannot send records of " + records.getClass());
     }
   }
 

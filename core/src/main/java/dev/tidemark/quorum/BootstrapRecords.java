@@ -38,7 +38,7 @@ public final class BootstrapRecords {
         path + " is damaged. Delete it if the cluster has run before; otherwise format again.";
     try {
       ByteBuffer batch = ByteBuffer.wrap(logDir.readAll(FILE));
-      var unused = MetadataBatches.decode(path, batch, read -> records.addAll(read.records()));
+      var _ = MetadataBatches.decode(path, batch, read -> records.addAll(read.records()));
     } catch (KafkaException e) {
       throw new IOException(damaged, e);
     }

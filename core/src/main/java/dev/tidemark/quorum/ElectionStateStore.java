@@ -36,14 +36,13 @@ final class ElectionStateStore extends NamedQuorumStateStore {
       return QuorumStateFile.read(dir)
           .map(this::withoutFailedCandidacy)
           .map(this::withoutUnknownLeader)
-          .map(
-              content ->
-                  ElectionState.fromQuorumStateData(
-                      new QuorumStateData()
-                          .setLeaderId(content.leaderId())
-                          .setLeaderEpoch(content.epoch())
-                          .setVotedId(content.votedId())
-                          .setVotedDirectoryId(content.votedDirectoryId())));
+          .map(content ->
+              ElectionState.fromQuorumStateData(
+                  new QuorumStateData()
+                      .setLeaderId(content.leaderId())
+                      .setLeaderEpoch(content.epoch())
+                      .setVotedId(content.votedId())
+                      .setVotedDirectoryId(content.votedDirectoryId())));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -167,7 +167,7 @@ final class MetadataBatches {
    * @throws CorruptLogException if it is damaged or incomplete
    */
   static void validateSnapshot(String path, ByteBuffer file) throws IOException {
-    var unused = readSnapshot(path, file, batch -> {});
+    var _ = readSnapshot(path, file, batch -> {});
   }
 
   private static boolean contains(MutableRecordBatch batch, ControlRecordType type) {

@@ -48,7 +48,7 @@ public final class MetadataReplacement {
     } catch (UncheckedIOException e) {
       throw new IOException(e.getMessage(), e);
     }
-    var unused = MetadataSnapshots.readVerified(dir, id.fileName());
+    var _ = MetadataSnapshots.readVerified(dir, id.fileName());
     dir.writeAtomically(FileNames.of(start.endOffset, FileNames.LOG), new byte[0]);
     QuorumStateFile.write(
         dir,

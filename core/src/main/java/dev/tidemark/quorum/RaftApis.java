@@ -81,12 +81,11 @@ final class RaftApis {
     return response instanceof FetchResponseData fetched
         && fetched.responses().stream()
             .flatMap(topic -> topic.partitions().stream())
-            .anyMatch(
-                part ->
-                    part.errorCode() != Errors.NONE.code()
-                        && (part.currentLeader().leaderId() < 0
-                            || (known.isLeader(part.currentLeader().leaderId())
-                                && part.currentLeader().leaderEpoch() == known.epoch())));
+            .anyMatch(part ->
+                part.errorCode() != Errors.NONE.code()
+                    && (part.currentLeader().leaderId() < 0
+                        || (known.isLeader(part.currentLeader().leaderId())
+                            && part.currentLeader().leaderEpoch() == known.epoch())));
   }
 
   /** Whether a Vote has reached another node than it was meant for. Raft repeats it at once. */
@@ -112,12 +111,11 @@ final class RaftApis {
         && fetched.responses().stream()
             .flatMap(topic -> topic.partitions().stream())
             .map(FetchResponseData.PartitionData::currentLeader)
-            .anyMatch(
-                leader ->
-                    leader.leaderEpoch() > known.epoch()
-                        || (leader.leaderEpoch() == known.epoch()
-                            && leader.leaderId() >= 0
-                            && known.leaderId().isEmpty()));
+            .anyMatch(leader ->
+                leader.leaderEpoch() > known.epoch()
+                    || (leader.leaderEpoch() == known.epoch()
+                        && leader.leaderId() >= 0
+                        && known.leaderId().isEmpty()));
   }
 
   /** Copies a response's records out of its network frame. */
@@ -130,11 +128,10 @@ final class RaftApis {
     } else if (response instanceof FetchSnapshotResponseData snapshot) {
       snapshot
           .topics()
-          .forEach(
-              topic ->
-                  topic
-                      .partitions()
-                      .forEach(part -> part.setUnalignedRecords(copyOf(part.unalignedRecords()))));
+          .forEach(topic ->
+              topic
+                  .partitions()
+                  .forEach(part -> part.setUnalignedRecords(copyOf(part.unalignedRecords()))));
     }
   }
 

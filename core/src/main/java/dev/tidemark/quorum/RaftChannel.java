@@ -194,7 +194,7 @@ final class RaftChannel implements NetworkChannel {
     if (bootstrapPoll == null) {
       Supplier<List<PeerConnection>> all = () -> connect(config.bootstrapServers().stream());
       bootstrapPoll = new LeaderSearch(timers, fetch, 0, timeoutMs, all, onResponse);
-      var unused = timers.schedule(timeoutMs, this::endBootstrapPoll);
+      var _ = timers.schedule(timeoutMs, this::endBootstrapPoll);
     }
   }
 
@@ -312,7 +312,7 @@ final class RaftChannel implements NetworkChannel {
           || RaftApis.isMisdirectedVote(response)) {
         long backoffMs =
             ++futileRequests > MAX_FAST_RETRIES ? Math.max(retryMs, SLOW_RETRY_MS) : retryMs;
-        var unused = timers.schedule(backoffMs, () -> complete(response));
+        var _ = timers.schedule(backoffMs, () -> complete(response));
       } else {
         futileRequests = 0;
         complete(response);
@@ -347,9 +347,9 @@ final class RaftChannel implements NetworkChannel {
           && !future.isDone()
           && isBeyondBootstrapServers()) {
         search(fetch, 0);
-        var unused = timers.schedule(OVERDUE_MS, () -> complete(error));
+        var _ = timers.schedule(OVERDUE_MS, () -> complete(error));
       } else if (failure == PeerConnection.Failure.REFUSED && ++futileRequests > MAX_FAST_RETRIES) {
-        var unused = timers.schedule(SLOW_RETRY_MS, () -> complete(error));
+        var _ = timers.schedule(SLOW_RETRY_MS, () -> complete(error));
       } else {
         complete(error);
       }

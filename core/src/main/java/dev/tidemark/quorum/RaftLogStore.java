@@ -394,7 +394,7 @@ final class RaftLogStore implements RaftLog {
       log.syncs().flushAndWait();
       deleteSnapshotsBelow(kept);
       log.retention().advanceLogStartOffset(kept.endOffset(), highWatermark);
-      int unused = log.retention().deleteOldSegments(highWatermark);
+      int _ = log.retention().deleteOldSegments(highWatermark);
       deleteFiles();
     } catch (LogOffsetOutOfRangeException e) {
       throw new IllegalStateException(e);

@@ -210,12 +210,11 @@ public final class RaftMetadataLog implements MetadataLog {
     if (response instanceof DescribeQuorumResponseData quorum) {
       quorum.topics().stream()
           .flatMap(topic -> topic.partitions().stream())
-          .forEach(
-              partition ->
-                  partition.setObservers(
-                      partition.observers().stream()
-                          .filter(one -> !isHidden.test(one.replicaId(), one.replicaDirectoryId()))
-                          .toList()));
+          .forEach(partition ->
+              partition.setObservers(
+                  partition.observers().stream()
+                      .filter(one -> !isHidden.test(one.replicaId(), one.replicaDirectoryId()))
+                      .toList()));
     }
     return response;
   }
@@ -368,7 +367,7 @@ public final class RaftMetadataLog implements MetadataLog {
 
     @Override
     public void onControlBatch(long lastOffset, int epoch, long appendTimeMs) {
-      boolean unused = advanceIfNew(lastOffset, epoch, appendTimeMs);
+      boolean _ = advanceIfNew(lastOffset, epoch, appendTimeMs);
     }
 
     @Override
@@ -476,7 +475,7 @@ public final class RaftMetadataLog implements MetadataLog {
   }
 
   private void reopenLater() {
-    var unused = shard.timers().schedule(REOPEN_BACKOFF_MS, this::reopen);
+    var _ = shard.timers().schedule(REOPEN_BACKOFF_MS, this::reopen);
   }
 
   private void reopen() {

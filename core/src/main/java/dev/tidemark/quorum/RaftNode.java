@@ -163,17 +163,15 @@ final class RaftNode {
             RaftClientConfigs.config(config.timeouts()));
     this.standalone = new StandaloneVoterGuard(client, config);
     this.shortened = new ShortenedLogGuard(log);
-    channel.signRequestsWith(
-        request -> {
-          lineage.signRequest(request);
-          if (request instanceof FetchRequestData) {
-            stalls.announceIn(request);
-          }
-        });
+    channel.signRequestsWith(request -> {
+      lineage.signRequest(request);
+      if (request instanceof FetchRequestData) {
+        stalls.announceIn(request);
+      }
+    });
     channel.whenLeaderResponds(stalls::onReceived);
-    channel.dropResponsesIf(
-        one ->
-            lineage.drops(one, this::fail) || standalone.isForeign(one) || shortened.blocks(one));
+    channel.dropResponsesIf(one ->
+        lineage.drops(one, this::fail) || standalone.isForeign(one) || shortened.blocks(one));
     channel.searchAmong(voters::voters);
     channel.withholdRequestsIf(this::isWithheld);
     channel.whenLeaderRefuses(this::suspectLeader);
@@ -259,11 +257,10 @@ final class RaftNode {
 
   private void scheduleTurn() {
     if (!inTurn && !turnFollows && !turnQueued && !isClosed) {
-      shard.execute(
-          () -> {
-            turnQueued = false;
-            turn();
-          });
+      shard.execute(() -> {
+        turnQueued = false;
+        turn();
+      });
       turnQueued = true;
     }
   }
@@ -482,31 +479,30 @@ final class RaftNode {
         stalls.onReceived(sender, fetch);
       }
     }
-    var unused =
+    var _ =
         client
             .handle(new RaftRequest.Inbound(listener, 0, version, request, time.milliseconds()))
-            .whenComplete(
-                (response, failure) -> {
-                  if (response != null) {
-                    standalone.sign(response.data(), version);
-                    if (request instanceof FetchRequestData
-                        && RaftApis.isSent(ApiKeys.FETCH, version)) {
-                      stalls.announceIn(response.data());
-                    }
-                    RaftApis.stabilizeErrorMessage(request, response.data());
-                    outbox.response(number, () -> onResponse.accept(response.data()));
-                    if (RaftApis.acceptsResignation(response.data())) {
-                      // Raft would reject the successor's pre-vote, and the old leader may be too
-                      // busy closing to grant it.
-                      outbox.event(
-                          () -> suspectLeaderFor(config.timeouts().electionBackoffMaxMs() / 2));
-                    }
-                  } else {
-                    Errors error = Errors.forException(failure);
-                    outbox.response(
-                        number, () -> onResponse.accept(RaftApis.errorResponse(request, error)));
-                  }
-                });
+            .whenComplete((response, failure) -> {
+              if (response != null) {
+                standalone.sign(response.data(), version);
+                if (request instanceof FetchRequestData
+                    && RaftApis.isSent(ApiKeys.FETCH, version)) {
+                  stalls.announceIn(response.data());
+                }
+                RaftApis.stabilizeErrorMessage(request, response.data());
+                outbox.response(number, () -> onResponse.accept(response.data()));
+                if (RaftApis.acceptsResignation(response.data())) {
+                  // Raft would reject the successor's pre-vote, and the old leader may be too
+                  // busy closing to grant it.
+                  outbox.event(
+                      () -> suspectLeaderFor(config.timeouts().electionBackoffMaxMs() / 2));
+                }
+              } else {
+                Errors error = Errors.forException(failure);
+                outbox.response(
+                    number, () -> onResponse.accept(RaftApis.errorResponse(request, error)));
+              }
+            });
   }
 
   /**
@@ -535,7 +531,7 @@ final class RaftNode {
 
   /** Deletes the log prefix and the snapshots that are older than the retained snapshots. */
   void cleanLog() {
-    boolean unused = log.maybeClean();
+    boolean _ = log.maybeClean();
   }
 
   RecoveredLog.Known reopenState() {
@@ -573,11 +569,10 @@ final class RaftNode {
   void reportAddressWhileMoved() {
     channel
         .locator()
-        .reportAddressWhile(
-            () ->
-                addressAmongSeveral(config.nodeId(), config.directoryId())
-                    .filter(at -> !at.equals(config.address()))
-                    .isPresent());
+        .reportAddressWhile(() ->
+            addressAmongSeveral(config.nodeId(), config.directoryId())
+                .filter(at -> !at.equals(config.address()))
+                .isPresent());
   }
 
   ApiMessage respondWithStatus(ApiMessage request, Lineage lineage) {
@@ -636,23 +631,21 @@ final class RaftNode {
   private final class RaftListener implements RaftClient.Listener<ApiMessageAndVersion> {
     @Override
     public void handleCommit(BatchReader<ApiMessageAndVersion> reader) {
-      guard(
-          () -> {
-            try (reader) {
-              reader.forEachRemaining(RaftNode.this::deliver);
-            }
-          });
+      guard(() -> {
+        try (reader) {
+          reader.forEachRemaining(RaftNode.this::deliver);
+        }
+      });
     }
 
     @Override
     public void handleLoadSnapshot(SnapshotReader<ApiMessageAndVersion> reader) {
-      guard(
-          () -> {
-            try (reader) {
-              MetadataBatch all = readSnapshot(reader, voters);
-              outbox.event(() -> eventListener.onSnapshot(all));
-            }
-          });
+      guard(() -> {
+        try (reader) {
+          MetadataBatch all = readSnapshot(reader, voters);
+          outbox.event(() -> eventListener.onSnapshot(all));
+        }
+      });
     }
 
     /**
@@ -691,10 +684,8 @@ final class RaftNode {
     voters.replay(batch);
     if (batch.records().isEmpty()) {
       outbox.event(this::resignIfRemoved);
-      outbox.event(
-          () ->
-              eventListener.onControlBatch(
-                  batch.lastOffset(), batch.epoch(), batch.appendTimestamp()));
+      outbox.event(() ->
+          eventListener.onControlBatch(batch.lastOffset(), batch.epoch(), batch.appendTimestamp()));
       return;
     }
     MetadataBatch committed =
@@ -727,11 +718,10 @@ final class RaftNode {
       SnapshotReader<ApiMessageAndVersion> reader, CommittedVoters voters) {
     OffsetAndEpoch id = reader.snapshotId();
     List<ApiMessageAndVersion> records = new ArrayList<>();
-    reader.forEachRemaining(
-        batch -> {
-          voters.replay(batch);
-          records.addAll(batch.records());
-        });
+    reader.forEachRemaining(batch -> {
+      voters.replay(batch);
+      records.addAll(batch.records());
+    });
     return new MetadataBatch(
         0, id.offset() - 1, id.epoch(), reader.lastContainedLogTimestamp(), records);
   }

@@ -19,27 +19,25 @@ record RaftRequestChecks(
   private static final int MAX_ENDPOINTS = 100;
 
   boolean isValid(ApiMessage request) {
-    if (request instanceof AddRaftVoterRequestData add) {
-      return areValid(add.listeners().stream().map(one -> one.name()));
-    } else if (request instanceof UpdateRaftVoterRequestData update) {
-      return areValid(update.listeners().stream().map(one -> one.name()));
-    } else if (request instanceof BeginQuorumEpochRequestData begin) {
-      return areReachable(begin.leaderEndpoints().stream().map(one -> one.name()))
-          && begin.topics().stream()
-              .flatMap(topic -> topic.partitions().stream())
-              .allMatch(
-                  one ->
+    return switch (request) {
+      case AddRaftVoterRequestData add -> areValid(add.listeners().stream().map(one -> one.name()));
+      case UpdateRaftVoterRequestData update ->
+          areValid(update.listeners().stream().map(one -> one.name()));
+      case BeginQuorumEpochRequestData begin ->
+          areReachable(begin.leaderEndpoints().stream().map(one -> one.name()))
+              && begin.topics().stream()
+                  .flatMap(topic -> topic.partitions().stream())
+                  .allMatch(one ->
                       mayLead(
                           one.leaderId(), one.leaderEpoch(), !begin.leaderEndpoints().isEmpty()));
-    } else if (request instanceof EndQuorumEpochRequestData end) {
-      return areReachable(end.leaderEndpoints().stream().map(one -> one.name()))
-          && end.topics().stream()
-              .flatMap(topic -> topic.partitions().stream())
-              .allMatch(
-                  one ->
+      case EndQuorumEpochRequestData end ->
+          areReachable(end.leaderEndpoints().stream().map(one -> one.name()))
+              && end.topics().stream()
+                  .flatMap(topic -> topic.partitions().stream())
+                  .allMatch(one ->
                       mayLead(one.leaderId(), one.leaderEpoch(), !end.leaderEndpoints().isEmpty()));
-    }
-    return true;
+      default -> true;
+    };
   }
 
   /**

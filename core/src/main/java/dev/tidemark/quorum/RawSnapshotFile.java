@@ -108,7 +108,7 @@ final class RawSnapshotFile implements RawSnapshotWriter {
   /** Raft drops the whole log for a fetched snapshot before it reads any of it. */
   private void verify() throws IOException {
     try {
-      var unused = MetadataSnapshots.readVerified(dir, id.partName());
+      var _ = MetadataSnapshots.readVerified(dir, id.partName());
     } catch (CorruptLogException e) {
       dir.delete(id.partName());
       throw new IOException(

@@ -21,7 +21,7 @@ final class ShardExpiration implements ExpirationService {
     CompletableFuture<T> future = new CompletableFuture<>();
     if (timeoutMs < Integer.MAX_VALUE) { // MAX_VALUE or more means no timeout
       Timers.Timer timer = timers.schedule(timeoutMs, () -> fail(future, timeoutMs));
-      var unused = future.whenComplete((value, failure) -> timer.cancel());
+      var _ = future.whenComplete((value, failure) -> timer.cancel());
     }
     return future;
   }

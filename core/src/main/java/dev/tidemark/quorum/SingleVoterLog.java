@@ -337,7 +337,7 @@ public final class SingleVoterLog implements MetadataLog {
         throw new IOException(e);
       }
     }
-    int unused = current.retention().deleteOldSegments(current.logEndOffset());
+    int _ = current.retention().deleteOldSegments(current.logEndOffset());
     for (String name : current.files().takeFilesToDelete()) {
       dir.delete(name);
     }

@@ -170,9 +170,8 @@ final class StandaloneVoterGuard {
     return response instanceof FetchResponseData fetched
         && fetched.responses().stream()
             .flatMap(topic -> topic.partitions().stream())
-            .anyMatch(
-                partition ->
-                    partition.errorCode() == Errors.NONE.code()
-                        && partition.currentLeader().leaderId() != config.nodeId());
+            .anyMatch(partition ->
+                partition.errorCode() == Errors.NONE.code()
+                    && partition.currentLeader().leaderId() != config.nodeId());
   }
 }

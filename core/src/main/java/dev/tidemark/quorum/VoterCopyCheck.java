@@ -159,7 +159,7 @@ final class VoterCopyCheck {
     peers.addAll(config.listed().candidates(stored.port()));
     peers.remove(config.address());
     peers.stream().filter(askedPeers::add).forEach(peer -> ask(peer, stored));
-    var unused = shard.timers().schedule(RETRY_MS, () -> askPeers(stored));
+    var _ = shard.timers().schedule(RETRY_MS, () -> askPeers(stored));
   }
 
   private void ask(QuorumAddress peer, QuorumAddress stored) {

@@ -134,7 +134,7 @@ public final class ClientQuotas {
   }
 
   private int chargeBucket(Quota quota, long units) {
-    Bucket bucket = buckets.computeIfAbsent(quota.group(), unused -> new Bucket());
+    Bucket bucket = buckets.computeIfAbsent(quota.group(), _ -> new Bucket());
     if (buckets.size() > MAX_BUCKETS) {
       buckets.remove(buckets.keySet().iterator().next());
     }

@@ -56,7 +56,7 @@ record FollowerCompaction(PartitionFollower follower, FollowerTruncation truncat
     if (next == null) {
       return onMissedPurge(Objects.requireNonNull(purged), response.logStartOffset());
     }
-    boolean unused = follower.marks().takeEmptied();
+    boolean _ = follower.marks().takeEmptied();
     log.compaction().follow(source);
     if (!next.equals(before.purged())) {
       log.manifest().apply(new LogEdit.AdoptPurge(next));

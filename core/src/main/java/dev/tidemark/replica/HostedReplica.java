@@ -157,7 +157,7 @@ public final class HostedReplica {
       return same;
     }
     if (!leads && current instanceof PartitionFollower follower) {
-      boolean unused = follower.defersUntilTruncated(null);
+      boolean _ = follower.defersUntilTruncated(null);
       follower.setLink(committed.link());
       follower.onLeader(committed.leaderId(), committed.leaderEpoch());
       return follower;

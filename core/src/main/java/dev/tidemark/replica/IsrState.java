@@ -448,13 +448,12 @@ final class IsrState {
   /** In-sync followers that hold {@code offset}, in the order of the ISR (KIP-392). */
   List<Integer> followersWithOffset(long offset) {
     return committed.stream()
-        .filter(
-            broker -> {
-              ReplicaProgress progress = progressOf(broker);
-              return progress != null
-                  && progress.endOffset() >= offset
-                  && progress.logStartOffset() <= offset;
-            })
+        .filter(broker -> {
+          ReplicaProgress progress = progressOf(broker);
+          return progress != null
+              && progress.endOffset() >= offset
+              && progress.logStartOffset() <= offset;
+        })
         .toList();
   }
 

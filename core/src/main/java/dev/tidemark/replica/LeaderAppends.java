@@ -86,7 +86,7 @@ final class LeaderAppends {
       return;
     }
     try {
-      AppendResult unused =
+      AppendResult _ =
           log.append(
               EpochMarker.of(leader.context().brokerId(), epoch), epoch, AppendOrigin.COORDINATOR);
       leader.syncIfDue();

@@ -503,12 +503,11 @@ public final class PartitionFollower extends PartitionReplica {
     if (isStopped()) {
       return;
     }
-    runLogged(
-        () -> {
-          if (log().failure() == null) {
-            FollowerStep unused = onFetchResponse(requested, response);
-          }
-        });
+    runLogged(() -> {
+      if (log().failure() == null) {
+        FollowerStep _ = onFetchResponse(requested, response);
+      }
+    });
   }
 
   /**

@@ -336,7 +336,7 @@ public final class PartitionLeader extends PartitionReplica {
   public void appendMirrored(ByteBuffer records) throws AppendRejectedException, IOException {
     LeaderAppends.requireWritable(this, AppendOrigin.REPLICATION);
     long endBefore = log().logEndOffset();
-    AppendResult unused =
+    AppendResult _ =
         onAppended(endBefore, log().appendReplicated(records, true), records.remaining());
   }
 
@@ -385,11 +385,10 @@ public final class PartitionLeader extends PartitionReplica {
     return log().status().isOutOfSpace()
         || (isUnderMinIsr()
             && isrState.replicas().stream()
-                .anyMatch(
-                    id ->
-                        id != brokerId()
-                            && followerEndOffset(id) < 0
-                            && context().brokers().isAlive(id)));
+                .anyMatch(id ->
+                    id != brokerId()
+                        && followerEndOffset(id) < 0
+                        && context().brokers().isAlive(id)));
   }
 
   /**

@@ -52,10 +52,10 @@ final class Promotion {
     try {
       for (ProducerEntry producer : log.producers().entries()) {
         if (producer.currentTxnFirstOffset() >= 0) {
-          var unused = log.append(abortMarker(leader, producer), epoch, AppendOrigin.COORDINATOR);
+          var _ = log.append(abortMarker(leader, producer), epoch, AppendOrigin.COORDINATOR);
         }
       }
-      var unused =
+      var _ =
           log.append(
               EpochMarker.ofPromotion(leader.brokerId(), epoch), epoch, AppendOrigin.COORDINATOR);
       leader.syncIfDue();
@@ -109,10 +109,9 @@ final class Promotion {
     }
     // If only abort markers have survived, their producers are still known.
     return log.producers()
-        .hasLastOffset(
-            offset ->
-                log.epochs().epochForOffset(offset) >= 0
-                    && log.epochs().epochForOffset(offset) < firstEpoch);
+        .hasLastOffset(offset ->
+            log.epochs().epochForOffset(offset) >= 0
+                && log.epochs().epochForOffset(offset) < firstEpoch);
   }
 
   private static ByteBuffer abortMarker(PartitionLeader leader, ProducerEntry producer) {

@@ -190,11 +190,10 @@ final class TailRemoval {
           copy.abandon();
           return added != null && LostTails.drop(log.dir(), added.name());
         },
-        Reply.onFailure(
-            failure ->
-                LOG.debug(
-                    "[Partition {}] Failed to delete an unused copy of a lost tail: {}",
-                    log.id(),
-                    failure.getMessage())));
+        Reply.onFailure(failure ->
+            LOG.debug(
+                "[Partition {}] Failed to delete an unused copy of a lost tail: {}",
+                log.id(),
+                failure.getMessage())));
   }
 }

@@ -122,15 +122,14 @@ public final class OpenLosses implements MetadataListener {
                 failure ->
                     LOG.warn(
                         "Failed to read {}/{}: {}", directory.path(), FILE, failure.getMessage()))
-            .via(
-                callback -> {
-                  writing = false;
-                  dir = directory;
-                  callback.run();
-                  writeChanges();
-                  awaitingFile.forEach(Runnable::run);
-                  awaitingFile.clear();
-                }));
+            .via(callback -> {
+              writing = false;
+              dir = directory;
+              callback.run();
+              writeChanges();
+              awaitingFile.forEach(Runnable::run);
+              awaitingFile.clear();
+            }));
     shard.timers().schedule(intervalMs, this::tick);
   }
 
@@ -168,12 +167,11 @@ public final class OpenLosses implements MetadataListener {
         LOG.error("Skipping an invalid line of {}/{}: {}", directory.path(), FILE, e.getMessage());
       }
     }
-    kept.forEach(
-        (id, losses) -> {
-          List<Open> known = lossesOf(id);
-          known.addAll(0, losses); // entries recorded meanwhile are newer
-          evictOldest(known);
-        });
+    kept.forEach((id, losses) -> {
+      List<Open> known = lossesOf(id);
+      known.addAll(0, losses); // entries recorded meanwhile are newer
+      evictOldest(known);
+    });
   }
 
   private static void evictOldest(List<Open> known) {
@@ -344,9 +342,8 @@ public final class OpenLosses implements MetadataListener {
 
   private List<Line> lines() {
     List<Line> lines = new ArrayList<>();
-    byPartition.forEach(
-        (id, losses) ->
-            losses.forEach(loss -> lines.add(new Line(id.topicId(), loss.dir, loss.entry(id)))));
+    byPartition.forEach((id, losses) ->
+        losses.forEach(loss -> lines.add(new Line(id.topicId(), loss.dir, loss.entry(id)))));
     return lines;
   }
 

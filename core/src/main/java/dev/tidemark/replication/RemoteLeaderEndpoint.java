@@ -167,12 +167,11 @@ final class RemoteLeaderEndpoint implements LeaderConnection, LeaderChannel {
                 topics.stream()
                     .flatMap(topic -> topic.partitions().stream())
                     .filter(one -> one.errorCode() == Errors.NONE.code())
-                    .map(
-                        one ->
-                            new PolledLeader(
-                                startOffset,
-                                new EpochEnd(one.leaderEpoch(), one.endOffset()),
-                                PrivateField.FOLLOWER_MAY_RESTART.isIn(one)))
+                    .map(one ->
+                        new PolledLeader(
+                            startOffset,
+                            new EpochEnd(one.leaderEpoch(), one.endOffset()),
+                            PrivateField.FOLLOWER_MAY_RESTART.isIn(one)))
                     .findFirst()
                     .orElse(null));
           }

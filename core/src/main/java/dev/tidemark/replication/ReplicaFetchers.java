@@ -164,13 +164,12 @@ final class ReplicaFetchers implements RoleListener {
   private void stopIdleFetchers() {
     byLeader
         .values()
-        .removeIf(
-            fetcher -> {
-              if (fetcher.isEmpty()) {
-                fetcher.stop();
-              }
-              return fetcher.isEmpty();
-            });
+        .removeIf(fetcher -> {
+          if (fetcher.isEmpty()) {
+            fetcher.stop();
+          }
+          return fetcher.isEmpty();
+        });
   }
 
   /** The number of fetchers. */

@@ -99,13 +99,12 @@ public final class Replication {
             id -> RegisteredShards.of(view.image().cluster().broker(id)),
             this::newFetcher,
             losses::onElected);
-    view.addListener(
-        (delta, image) -> {
-          if (delta.clusterDelta() != null) {
-            fetchers.onBrokersChanged();
-            reconnectAfterUnfencing(delta.clusterDelta().changedBrokers().keySet());
-          }
-        });
+    view.addListener((delta, image) -> {
+      if (delta.clusterDelta() != null) {
+        fetchers.onBrokersChanged();
+        reconnectAfterUnfencing(delta.clusterDelta().changedBrokers().keySet());
+      }
+    });
   }
 
   /**

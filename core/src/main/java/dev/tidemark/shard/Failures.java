@@ -143,7 +143,7 @@ public final class Failures {
    * Runs {@code undo} if the step throws anything, and then rethrows that, even if undoing fails.
    */
   public static <E extends Exception> void runOrUndo(Step<E> step, Step<?> undo) throws E {
-    boolean unused =
+    boolean _ =
         getOrUndo(
             () -> {
               step.run();

@@ -102,7 +102,7 @@ final class DeadLetters implements ShareGroupDLQManager {
               all.verifiedBatches(
                   all.read(Math.max(offset, all.startOffset()), 1, true, log.logEndOffset())));
     } catch (HistoryException e) {
-      Runnable unused =
+      Runnable _ =
           e.whenWorthRetrying(() -> events.run(() -> copyFrom(offset, maxLetters, failures)));
       return;
     } catch (LogOffsetOutOfRangeException e) {

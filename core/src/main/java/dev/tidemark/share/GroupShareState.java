@@ -94,17 +94,16 @@ public final class GroupShareState implements GroupCoordination.ShareState {
                 .sendAll(
                     StateCalls.of(StateCall.Api.SUMMARY, wanted), () -> true, results::complete),
         results);
-    return results.thenApply(
-        all -> {
-          for (PartitionData one : all) {
-            if (one.errorCode() == Errors.COORDINATOR_NOT_AVAILABLE.code()) {
-              throw Errors.COORDINATOR_NOT_AVAILABLE.exception(one.errorMessage());
-            }
-          }
-          return new ReadShareGroupStateSummaryResult.Builder()
-              .setTopicsData(StateCalls.byTopic(wanted, all, PartitionStateSummaryData.class))
-              .build();
-        });
+    return results.thenApply(all -> {
+      for (PartitionData one : all) {
+        if (one.errorCode() == Errors.COORDINATOR_NOT_AVAILABLE.code()) {
+          throw Errors.COORDINATOR_NOT_AVAILABLE.exception(one.errorMessage());
+        }
+      }
+      return new ReadShareGroupStateSummaryResult.Builder()
+          .setTopicsData(StateCalls.byTopic(wanted, all, PartitionStateSummaryData.class))
+          .build();
+    });
   }
 
   @Override

@@ -45,38 +45,36 @@ final class LatestOffsets {
   /** Completes each future with its partition's offset or error. */
   void list(Map<TopicPartition, CompletableFuture<OffsetResponse>> wanted) {
     Map<Integer, List<TopicPartition>> byLeader = new TreeMap<>();
-    wanted.forEach(
-        (partition, future) -> {
-          TopicImage topic = peers.view().image().topics().getTopic(partition.topic());
-          PartitionRegistration state =
-              topic == null ? null : topic.partitions().get(partition.partition());
-          if (state == null || !state.hasLeader()) {
-            future.complete(new OffsetResponse(-1, Errors.LEADER_NOT_AVAILABLE));
-          } else if (state.leader == peers.nodeId()) {
-            router.listOffset(
-                query(partition, ListOffsetsRequest.LATEST_TIMESTAMP),
-                found -> future.complete(resultOf(found)),
-                future::completeExceptionally);
-          } else {
-            byLeader.computeIfAbsent(state.leader, id -> new ArrayList<>()).add(partition);
-          }
-        });
+    wanted.forEach((partition, future) -> {
+      TopicImage topic = peers.view().image().topics().getTopic(partition.topic());
+      PartitionRegistration state =
+          topic == null ? null : topic.partitions().get(partition.partition());
+      if (state == null || !state.hasLeader()) {
+        future.complete(new OffsetResponse(-1, Errors.LEADER_NOT_AVAILABLE));
+      } else if (state.leader == peers.nodeId()) {
+        router.listOffset(
+            query(partition, ListOffsetsRequest.LATEST_TIMESTAMP),
+            found -> future.complete(resultOf(found)),
+            future::completeExceptionally);
+      } else {
+        byLeader.computeIfAbsent(state.leader, id -> new ArrayList<>()).add(partition);
+      }
+    });
     byLeader
         .values()
-        .forEach(
-            partitions ->
-                requests.send(
-                    partitions.get(0),
-                    request(partitions),
-                    response -> {
-                      Map<TopicPartition, OffsetResponse> found = results(response);
-                      for (TopicPartition one : partitions) {
-                        requireNonNull(wanted.get(one))
-                            .complete(
-                                found.getOrDefault(
-                                    one, new OffsetResponse(-1, Errors.NETWORK_EXCEPTION)));
-                      }
-                    }));
+        .forEach(partitions ->
+            requests.send(
+                partitions.get(0),
+                request(partitions),
+                response -> {
+                  Map<TopicPartition, OffsetResponse> found = results(response);
+                  for (TopicPartition one : partitions) {
+                    requireNonNull(wanted.get(one))
+                        .complete(
+                            found.getOrDefault(
+                                one, new OffsetResponse(-1, Errors.NETWORK_EXCEPTION)));
+                  }
+                }));
   }
 
   /** A consumer's lookup of a timestamp, under {@code read_uncommitted}. */
@@ -109,10 +107,8 @@ final class LatestOffsets {
       for (var topic : listed.topics()) {
         topic
             .partitions()
-            .forEach(
-                one ->
-                    found.put(
-                        new TopicPartition(topic.name(), one.partitionIndex()), resultOf(one)));
+            .forEach(one ->
+                found.put(new TopicPartition(topic.name(), one.partitionIndex()), resultOf(one)));
       }
     }
     return found;

@@ -115,15 +115,13 @@ final class LedSharePartition implements HighWatermarkListener {
       // The group may have been reset or deleted while a silent member kept this open. A write is
       // then rejected.
       unconfirmed++;
-      run(
-          () -> {
-            parts.state.storeProgress();
-            parts.writer.whenStored(
-                () -> {
-                  unconfirmed--;
-                  changed = true;
-                });
-          });
+      run(() -> {
+        parts.state.storeProgress();
+        parts.writer.whenStored(() -> {
+          unconfirmed--;
+          changed = true;
+        });
+      });
     } else if (parts != null && parts.writer.isCheckDue()) {
       run(parts.writer::checkEpoch); // a member can expire and return within one share session
     }
@@ -132,16 +130,15 @@ final class LedSharePartition implements HighWatermarkListener {
   void load() {
     context.stats().addPartitions(holder, 1);
     leader.addListener(this);
-    run(
-        () ->
-            new StateLoad(
-                    events,
-                    group,
-                    id,
-                    leaderEpoch,
-                    settings.startTimestamp(lockShard().clock().wallMs()),
-                    this::onLoaded)
-                .start());
+    run(() ->
+        new StateLoad(
+                events,
+                group,
+                id,
+                leaderEpoch,
+                settings.startTimestamp(lockShard().clock().wallMs()),
+                this::onLoaded)
+            .start());
   }
 
   private void onLoaded(PartitionAllData stored) {
@@ -285,11 +282,10 @@ final class LedSharePartition implements HighWatermarkListener {
 
   /** Ends the locks that expire before a time on the monotonic clock. */
   void expireLocksBefore(long timeMs) {
-    run(
-        () -> {
-          cancelExpiry();
-          context.stats().countExpiredLocks(locks.expireBefore(timeMs));
-        });
+    run(() -> {
+      cancelExpiry();
+      context.stats().countExpiredLocks(locks.expireBefore(timeMs));
+    });
   }
 
   private boolean isConfirmed() {
@@ -357,22 +353,19 @@ final class LedSharePartition implements HighWatermarkListener {
     }
     settings = current;
     acknowledging.add(done);
-    run(
-        () -> {
-          CompletableFuture<Void> future = parts.state.acknowledge(member, batches);
-          if (future.isCompletedExceptionally()) {
-            complete(
-                done, ApiError.fromThrowable(future.handle((none, failure) -> failure).join()));
-            return;
-          }
-          // Also if nothing has changed: the records may be finished, but not stored yet.
-          parts.writer.whenStored(
-              () -> {
-                context.stats().countAcknowledged(batches);
-                changed = true;
-                complete(done, ApiError.NONE);
-              });
-        });
+    run(() -> {
+      CompletableFuture<Void> future = parts.state.acknowledge(member, batches);
+      if (future.isCompletedExceptionally()) {
+        complete(done, ApiError.fromThrowable(future.handle((none, failure) -> failure).join()));
+        return;
+      }
+      // Also if nothing has changed: the records may be finished, but not stored yet.
+      parts.writer.whenStored(() -> {
+        context.stats().countAcknowledged(batches);
+        changed = true;
+        complete(done, ApiError.NONE);
+      });
+    });
   }
 
   private void complete(Consumer<ApiError> done, ApiError result) {
@@ -385,13 +378,12 @@ final class LedSharePartition implements HighWatermarkListener {
     settings = current;
     members.remove(member);
     Loaded parts = loaded;
-    run(
-        () -> {
-          if (releases && parts != null) {
-            parts.state.release(member);
-            parts.writer.whenStored(() -> changed = true);
-          }
-        });
+    run(() -> {
+      if (releases && parts != null) {
+        parts.state.release(member);
+        parts.writer.whenStored(() -> changed = true);
+      }
+    });
   }
 
   /** Calls {@code watcher} whenever records may have become available, and when this closes. */
@@ -451,10 +443,9 @@ final class LedSharePartition implements HighWatermarkListener {
     cancelExpiry();
     context
         .shard()
-        .execute(
-            () -> {
-              deliverResults();
-              notifyWatchers();
-            });
+        .execute(() -> {
+          deliverResults();
+          notifyWatchers();
+        });
   }
 }

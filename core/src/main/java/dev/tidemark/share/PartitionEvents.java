@@ -39,10 +39,9 @@ final class PartitionEvents {
   }
 
   void fail(Throwable cause) {
-    run(
-        () -> {
-          throw new IllegalStateException("A share partition failed", cause);
-        });
+    run(() -> {
+      throw new IllegalStateException("A share partition failed", cause);
+    });
   }
 
   void retry(int failures, Runnable step) {

@@ -48,12 +48,11 @@ public final class ShareConfigs implements MetadataListener {
 
   private ShareSettings parse(String group, Map<String, String> own, boolean hasDeadLetterQueues) {
     Properties texts = new Properties();
-    own.forEach(
-        (key, value) -> {
-          if (key.startsWith("share.") || key.startsWith("errors.")) {
-            texts.setProperty(key, value.trim());
-          }
-        });
+    own.forEach((key, value) -> {
+      if (key.startsWith("share.") || key.startsWith("errors.")) {
+        texts.setProperty(key, value.trim());
+      }
+    });
     ShareGroupConfig share = broker.share();
     GroupConfig config =
         new GroupConfig(GroupConfig.evaluate(texts, group, broker.coordinator(), share));

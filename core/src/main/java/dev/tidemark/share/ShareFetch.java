@@ -90,19 +90,18 @@ public final class ShareFetch {
     }
     Map<Integer, List<TopicIdPartition>> owners = byOwner();
     Join all = Join.of(owners.size() + 1, () -> guarded(this::acquire));
-    owners.forEach(
-        (owner, wanted) ->
-            shards.<List<TopicIdPartition>>call(
-                owner,
-                (partitions, result) -> partitions.prove(wanted, result),
-                unproven -> {
-                  // This error does not end the wait, or the consumer would spin for the whole
-                  // outage.
-                  ApiError error = new ApiError(Errors.NOT_LEADER_OR_FOLLOWER);
-                  unproven.forEach(one -> results.put(one, SharePartitions.failed(error)));
-                  all.arrive();
-                },
-                onFailure));
+    owners.forEach((owner, wanted) ->
+        shards.<List<TopicIdPartition>>call(
+            owner,
+            (partitions, result) -> partitions.prove(wanted, result),
+            unproven -> {
+              // This error does not end the wait, or the consumer would spin for the whole
+              // outage.
+              ApiError error = new ApiError(Errors.NOT_LEADER_OR_FOLLOWER);
+              unproven.forEach(one -> results.put(one, SharePartitions.failed(error)));
+              all.arrive();
+            },
+            onFailure));
     all.arrive();
   }
 
@@ -180,16 +179,15 @@ public final class ShareFetch {
   }
 
   private void add(Map<TopicIdPartition, PartitionData> found) {
-    found.forEach(
-        (partition, data) -> {
-          results.put(partition, data);
-          remaining = remaining.less(data);
-          // A consumer repeats its fetch at once, so only an error that sends it elsewhere ends the
-          // wait.
-          mustRespond |=
-              !data.acquiredRecords().isEmpty()
-                  || data.errorCode() == Errors.NOT_LEADER_OR_FOLLOWER.code();
-        });
+    found.forEach((partition, data) -> {
+      results.put(partition, data);
+      remaining = remaining.less(data);
+      // A consumer repeats its fetch at once, so only an error that sends it elsewhere ends the
+      // wait.
+      mustRespond |=
+          !data.acquiredRecords().isEmpty()
+              || data.errorCode() == Errors.NOT_LEADER_OR_FOLLOWER.code();
+    });
   }
 
   private void await() {

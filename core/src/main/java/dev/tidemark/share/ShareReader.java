@@ -106,7 +106,7 @@ final class ShareReader {
       }
       if (offset < log().startOffset()) {
         Probe.SHARE_RECORDS_DELETED.reached();
-        boolean unused = state.skip(offset, log().startOffset());
+        boolean _ = state.skip(offset, log().startOffset());
       } else if (startPrefetch(offset, wanted.maxBytes(), end)) {
         return null;
       } else {
@@ -114,7 +114,7 @@ final class ShareReader {
         try {
           acquired = acquireAt(offset, end, wanted);
         } catch (HistoryException e) {
-          Runnable unused = e.whenWorthRetrying(this::onPrefetched);
+          Runnable _ = e.whenWorthRetrying(this::onPrefetched);
           prefetching = true; // also after a failure, since the store may be down for long
           return null;
         }
@@ -136,11 +136,10 @@ final class ShareReader {
   }
 
   private void onPrefetched() {
-    events.run(
-        () -> {
-          prefetching = false;
-          onLoaded.run();
-        });
+    events.run(() -> {
+      prefetching = false;
+      onLoaded.run();
+    });
   }
 
   private boolean startPrefetch(long offset, int maxBytes, long end) {
@@ -221,11 +220,10 @@ final class ShareReader {
 
   private List<AbortedTransaction> abortedIn(LogRead read) throws IOException {
     return log().abortedTransactions(read.startOffset(), read.nextOffset()).stream()
-        .map(
-            one ->
-                new AbortedTransaction()
-                    .setProducerId(one.producerId())
-                    .setFirstOffset(one.firstOffset()))
+        .map(one ->
+            new AbortedTransaction()
+                .setProducerId(one.producerId())
+                .setFirstOffset(one.firstOffset()))
         .toList();
   }
 }

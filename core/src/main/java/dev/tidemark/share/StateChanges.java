@@ -202,11 +202,10 @@ final class StateChanges {
       if (!results.isDone()) {
         results.complete(
             calls.stream()
-                .map(
-                    call ->
-                        call.failed(
-                            Errors.COORDINATOR_NOT_AVAILABLE,
-                            "A coordinator is not available, or another change of the group has interfered. Retry, and check the partitions of __share_group_state and __consumer_offsets."))
+                .map(call ->
+                    call.failed(
+                        Errors.COORDINATOR_NOT_AVAILABLE,
+                        "A coordinator is not available, or another change of the group has interfered. Retry, and check the partitions of __share_group_state and __consumer_offsets."))
                 .toList());
       }
     }

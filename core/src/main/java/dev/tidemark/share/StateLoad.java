@@ -54,21 +54,20 @@ final class StateLoad {
         .router()
         .listOffset(
             LatestOffsets.query(id.topicPartition(), timestamp),
-            events.callback(
-                found -> {
-                  if (found.errorCode() != Errors.NONE.code()) {
-                    events.retry(failures, () -> findStart(stateEpoch, timestamp, failures + 1));
-                  } else if (found.offset() < 0) { // all records are older
-                    findStart(stateEpoch, ListOffsetsRequest.LATEST_TIMESTAMP, failures);
-                  } else {
-                    StateCall write = call(StateCall.Api.WRITE, stateEpoch, found.offset());
-                    events.callState(
-                        write,
-                        result ->
-                            done.accept(
-                                result.errorCode() == Errors.NONE.code() ? write.data() : result));
-                  }
-                }),
+            events.callback(found -> {
+              if (found.errorCode() != Errors.NONE.code()) {
+                events.retry(failures, () -> findStart(stateEpoch, timestamp, failures + 1));
+              } else if (found.offset() < 0) { // all records are older
+                findStart(stateEpoch, ListOffsetsRequest.LATEST_TIMESTAMP, failures);
+              } else {
+                StateCall write = call(StateCall.Api.WRITE, stateEpoch, found.offset());
+                events.callState(
+                    write,
+                    result ->
+                        done.accept(
+                            result.errorCode() == Errors.NONE.code() ? write.data() : result));
+              }
+            }),
             events::fail);
   }
 

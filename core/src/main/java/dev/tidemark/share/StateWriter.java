@@ -87,18 +87,17 @@ final class StateWriter implements Persister {
     finishedCount = change.startOffset() + change.deliveryCompleteCount();
     change.stateBatches().forEach(batch -> add(StoredCounts.toStored(batch)));
     CompletableFuture<WriteShareGroupStateResult> future = new CompletableFuture<>();
-    afterQueued.add(
-        () ->
-            future.complete(
-                new WriteShareGroupStateResult.Builder()
-                    .setTopicsData(
-                        List.of(
-                            new TopicData<>(
-                                topicId,
-                                List.of(
-                                    PartitionFactory.newPartitionErrorData(
-                                        change.partition(), Errors.NONE.code(), null)))))
-                    .build()));
+    afterQueued.add(() ->
+        future.complete(
+            new WriteShareGroupStateResult.Builder()
+                .setTopicsData(
+                    List.of(
+                        new TopicData<>(
+                            topicId,
+                            List.of(
+                                PartitionFactory.newPartitionErrorData(
+                                    change.partition(), Errors.NONE.code(), null)))))
+                .build()));
     return future;
   }
 

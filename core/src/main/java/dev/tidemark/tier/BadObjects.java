@@ -35,7 +35,7 @@ public final class BadObjects {
     if (hole == null) {
       found.computeIfPresent(log, (id, problem) -> problem.isHole ? null : problem);
     } else {
-      String unused = onMissing(log, hole);
+      String _ = onMissing(log, hole);
     }
   }
 

@@ -116,14 +116,13 @@ public final class Bucket {
                       onFailure(state, failure);
                       reply.fail(failure);
                     })
-                .via(
-                    callback -> {
-                      state.running[queue]--;
-                      state.progressMs = nowMs();
-                      if (!isStopped) {
-                        callback.run();
-                      }
-                    }));
+                .via(callback -> {
+                  state.running[queue]--;
+                  state.progressMs = nowMs();
+                  if (!isStopped) {
+                    callback.run();
+                  }
+                }));
     if (!state.isBusy()) {
       state.progressMs = nowMs();
     }
@@ -154,12 +153,11 @@ public final class Bucket {
     if (succeeded == Lane.INDEX || succeeded == Lane.SEARCH) {
       lookedUpMs = nowMs();
     }
-    lanes.forEach(
-        (lane, state) -> {
-          if (lane == succeeded || (lane != Lane.UPLOAD && lane != Lane.DELETE)) {
-            state.failure = null;
-          }
-        });
+    lanes.forEach((lane, state) -> {
+      if (lane == succeeded || (lane != Lane.UPLOAD && lane != Lane.DELETE)) {
+        state.failure = null;
+      }
+    });
   }
 
   private void onFailure(LaneState state, Throwable cause) {

@@ -229,7 +229,7 @@ public final class ClientLog {
 
   private void requirePresent(Catalog.@Nullable Span span) throws HistoryException {
     if (span != null) {
-      RemoteObject unused = downloads().objectOf(id, mark, span);
+      RemoteObject _ = downloads().objectOf(id, mark, span);
     }
   }
 

@@ -17,7 +17,7 @@ public record ClusterStore(ObjectStore store, String url, String clusterId) {
   }
 
   public void putIfAbsent(String key, ObjectStore.Content content) throws IOException {
-    boolean unused = store.putIfAbsent(fullKey(key), content);
+    boolean _ = store.putIfAbsent(fullKey(key), content);
   }
 
   /** Null if there is no such object. */

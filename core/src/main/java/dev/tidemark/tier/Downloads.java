@@ -130,7 +130,7 @@ public final class Downloads {
     if (span.object() != null) {
       return span.object();
     }
-    Catalog unused = catalog(log, mark, entry -> entry.ageMs() >= RELIST_MS);
+    Catalog _ = catalog(log, mark, entry -> entry.ageMs() >= RELIST_MS);
     throw Download.failure(shard, badObjects.onMissing(log, span));
   }
 

@@ -139,7 +139,7 @@ final class RangeCache {
         start(run);
       }
     }
-    boolean unused = makeRoom(0, 0, one -> one.isSpent() && one.content.idleMs() >= MAX_IDLE_MS);
+    boolean _ = makeRoom(0, 0, one -> one.isSpent() && one.content.idleMs() >= MAX_IDLE_MS);
     if (!waiting.isEmpty() || !started.isEmpty()) {
       schedule(waiting.isEmpty() && !isOverdrawn ? MAX_IDLE_MS : POLL_MS);
     }

@@ -156,9 +156,8 @@ public final class AutoTopicCreation {
           .setReplicationFactor(internal.replicationFactor(view.image()));
       internal
           .configs()
-          .forEach(
-              (key, value) ->
-                  topic.configs().mustAdd(new CreatableTopicConfig().setName(key).setValue(value)));
+          .forEach((key, value) ->
+              topic.configs().mustAdd(new CreatableTopicConfig().setName(key).setValue(value)));
     }
     return topic;
   }
@@ -199,11 +198,10 @@ public final class AutoTopicCreation {
     void limit() {
       if (done != null) {
         timer =
-            waitLimit.start(
-                () -> {
-                  isControllerLate = true;
-                  end();
-                });
+            waitLimit.start(() -> {
+              isControllerLate = true;
+              end();
+            });
       }
     }
 

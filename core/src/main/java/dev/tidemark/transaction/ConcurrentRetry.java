@@ -45,7 +45,7 @@ final class ConcurrentRetry {
     long waitedMs = shard.clock().monotonicMs() - startMs;
     if (results.containsValue(Errors.CONCURRENT_TRANSACTIONS) && waitedMs < maxWaitMs) {
       long backoffMs = Math.max(1, Math.min(waitedMs / BACKOFF_DIVISOR, maxWaitMs - waitedMs));
-      var unused = shard.timers().schedule(backoffMs, this::send);
+      var _ = shard.timers().schedule(backoffMs, this::send);
     } else {
       done.accept(results);
     }

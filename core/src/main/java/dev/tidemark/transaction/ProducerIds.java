@@ -75,11 +75,10 @@ public final class ProducerIds {
       return;
     }
     Timers.Timer limit =
-        waitLimit.start(
-            () -> {
-              isBlockLate = true;
-              failWaiting(lateBlock());
-            });
+        waitLimit.start(() -> {
+          isBlockLate = true;
+          failWaiting(lateBlock());
+        });
     Runnable endRequest =
         () -> {
           limit.cancel();

@@ -25,9 +25,8 @@ final class TransactionDescriptions {
           (error == Errors.NONE ? Errors.TRANSACTIONAL_ID_NOT_FOUND : error).code());
     }
     TopicPartitions.byTopic(record.partitions())
-        .forEach(
-            (topic, indexes) ->
-                result.topics().add(new TopicData().setTopic(topic).setPartitions(indexes)));
+        .forEach((topic, indexes) ->
+            result.topics().add(new TopicData().setTopic(topic).setPartitions(indexes)));
     return result
         .setProducerId(record.producer().id())
         .setProducerEpoch(record.producer().epoch())
@@ -52,21 +51,20 @@ final class TransactionDescriptions {
         .forEach(response.unknownStateFilters()::add);
     long minAgeMs = request.durationFilter();
     for (StatePartition partition : partitions) {
-      partition.forEach(
-          (id, record) -> {
-            if ((producerIds.isEmpty() || producerIds.contains(record.producer().id()))
-                && (states.isEmpty() || states.contains(record.state().stateName()))
-                && (minAgeMs < 0 || nowMs - record.startMs() > minAgeMs)
-                && matchesPattern.test(id)) {
-              response
-                  .transactionStates()
-                  .add(
-                      new ListTransactionsResponseData.TransactionState()
-                          .setTransactionalId(id)
-                          .setProducerId(record.producer().id())
-                          .setTransactionState(record.state().stateName()));
-            }
-          });
+      partition.forEach((id, record) -> {
+        if ((producerIds.isEmpty() || producerIds.contains(record.producer().id()))
+            && (states.isEmpty() || states.contains(record.state().stateName()))
+            && (minAgeMs < 0 || nowMs - record.startMs() > minAgeMs)
+            && matchesPattern.test(id)) {
+          response
+              .transactionStates()
+              .add(
+                  new ListTransactionsResponseData.TransactionState()
+                      .setTransactionalId(id)
+                      .setProducerId(record.producer().id())
+                      .setTransactionState(record.state().stateName()));
+        }
+      });
     }
     return response;
   }

@@ -54,9 +54,8 @@ final class TransactionLogFormat {
     ProducerIdentity producer = record.producer();
     List<PartitionsSchema> topics = new ArrayList<>();
     TopicPartitions.byTopic(record.partitions())
-        .forEach(
-            (topic, indexes) ->
-                topics.add(new PartitionsSchema().setTopic(topic).setPartitionIds(indexes)));
+        .forEach((topic, indexes) ->
+            topics.add(new PartitionsSchema().setTopic(topic).setPartitionIds(indexes)));
     TransactionLogValue value =
         new TransactionLogValue()
             .setProducerId(producer.id())

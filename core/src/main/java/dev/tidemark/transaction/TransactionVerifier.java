@@ -75,11 +75,10 @@ public final class TransactionVerifier implements WriteVerifier {
             .setProducerEpoch(producerEpoch)
             .setVerifyOnly(mode != Mode.ADD);
     TopicPartitions.byTopic(partitions)
-        .forEach(
-            (topic, indexes) ->
-                transaction
-                    .topics()
-                    .add(new AddPartitionsToTxnTopic().setName(topic).setPartitions(indexes)));
+        .forEach((topic, indexes) ->
+            transaction
+                .topics()
+                .add(new AddPartitionsToTxnTopic().setName(topic).setPartitions(indexes)));
     Consumer<Map<TopicPartition, Errors>> later =
         results ->
             peers

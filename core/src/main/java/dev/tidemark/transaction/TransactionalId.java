@@ -124,15 +124,15 @@ final class TransactionalId {
     }
     Transition transition = operation.decide(record, context().clock().wallMs());
     operation.offerProducerId(ProducerIdentity.NONE);
-    if (transition instanceof Transition.Respond respond) {
-      operation.complete(respond.error(), record);
-    } else if (transition instanceof Transition.Write write) {
-      write(operation, write.next(), () -> operation.complete(Errors.NONE, write.next()));
-    } else if (transition instanceof Transition.AbortFirst first) {
-      Probe.TXN_ABORTED_BY_INIT.reached();
-      write(operation, first.abort(), () -> decideAgain(operation));
-    } else {
-      allocateProducerId(operation);
+    switch (transition) {
+      case Transition.Respond respond -> operation.complete(respond.error(), record);
+      case Transition.Write write ->
+          write(operation, write.next(), () -> operation.complete(Errors.NONE, write.next()));
+      case Transition.AbortFirst first -> {
+        Probe.TXN_ABORTED_BY_INIT.reached();
+        write(operation, first.abort(), () -> decideAgain(operation));
+      }
+      default -> allocateProducerId(operation);
     }
   }
 
@@ -158,11 +158,10 @@ final class TransactionalId {
               operation.fail(Errors.UNKNOWN_SERVER_ERROR);
               context()
                   .shard()
-                  .execute(
-                      () -> {
-                        throw new ContainedException(
-                            "a request to the transaction coordinator fails", e);
-                      });
+                  .execute(() -> {
+                    throw new ContainedException(
+                        "a request to the transaction coordinator fails", e);
+                  });
               return null;
             });
     if (batch == null) {
@@ -178,13 +177,12 @@ final class TransactionalId {
     startOperation(operation);
     partition
         .log()
-        .whenCommitted(
-            () -> {
-              running = null;
-              record = next;
-              whenCommitted.run();
-              resume();
-            });
+        .whenCommitted(() -> {
+          running = null;
+          record = next;
+          whenCommitted.run();
+          resume();
+        });
   }
 
   private ByteBuffer encode(TransactionRecord next) {

@@ -143,10 +143,9 @@ class AmplificationTest {
           .partitions()
           .add(new DeleteRecordsRequestData.DeleteRecordsPartition().setPartitionIndex(i * 3_071));
     }
-    assertThatThrownBy(
-            () ->
-                ReceivedRequest.parse(
-                    frame(new DeleteRecordsRequestData().setTopics(List.of(topic)), 2, "c")))
+    assertThatThrownBy(() ->
+            ReceivedRequest.parse(
+                frame(new DeleteRecordsRequestData().setTopics(List.of(topic)), 2, "c")))
         .hasMessageContaining("steps in a hash table");
   }
 
@@ -242,14 +241,13 @@ class AmplificationTest {
 
   private Map<Errors, Integer> commit(String group, IntStream partitions, String metadata) {
     var topic = new OffsetCommitRequestData.OffsetCommitRequestTopic().setName("t");
-    partitions.forEach(
-        index ->
-            topic
-                .partitions()
-                .add(
-                    new OffsetCommitRequestData.OffsetCommitRequestPartition()
-                        .setPartitionIndex(index)
-                        .setCommittedMetadata(metadata)));
+    partitions.forEach(index ->
+        topic
+            .partitions()
+            .add(
+                new OffsetCommitRequestData.OffsetCommitRequestPartition()
+                    .setPartitionIndex(index)
+                    .setCommittedMetadata(metadata)));
     return call(new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(topic)), 8)
         .errorCounts();
   }

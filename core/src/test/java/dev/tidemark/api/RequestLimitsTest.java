@@ -218,13 +218,12 @@ class RequestLimitsTest {
   @Test
   void theNumberOfFieldsInALargeRequestIsLimited() {
     List<String> groups = Collections.nCopies(1_600_000, "");
-    assertThatThrownBy(
-            () ->
-                ReceivedRequest.parse(
-                    frame(
-                        ApiKeys.DESCRIBE_GROUPS,
-                        (short) 5,
-                        new DescribeGroupsRequestData().setGroups(groups))))
+    assertThatThrownBy(() ->
+            ReceivedRequest.parse(
+                frame(
+                    ApiKeys.DESCRIBE_GROUPS,
+                    (short) 5,
+                    new DescribeGroupsRequestData().setGroups(groups))))
         .isInstanceOf(InvalidRequestException.class);
     ProduceRequestData.TopicProduceData topic =
         new ProduceRequestData.TopicProduceData().setName("t").setPartitionData(new ArrayList<>());

@@ -109,12 +109,11 @@ class RequestVersionsTest {
     Set<ApiKeys> expected = node.apis();
     expected.removeAll(TESTED_ELSEWHERE);
     assertThat(samples.keySet()).isEqualTo(expected);
-    samples.forEach(
-        (api, sample) -> {
-          for (short version = api.oldestVersion(); version <= api.latestVersion(); version++) {
-            assertResponds(api, version, sample.apply(version));
-          }
-        });
+    samples.forEach((api, sample) -> {
+      for (short version = api.oldestVersion(); version <= api.latestVersion(); version++) {
+        assertResponds(api, version, sample.apply(version));
+      }
+    });
   }
 
   private void assertResponds(ApiKeys api, short version, ApiMessage data) {

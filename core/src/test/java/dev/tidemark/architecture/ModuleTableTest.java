@@ -86,14 +86,13 @@ class ModuleTableTest {
   @ArchTest
   static void eachPackageUsesOnlyWhatItsRowAllows(JavaClasses classes) {
     rows()
-        .forEach(
-            row ->
-                noClasses()
-                    .that(resideInAPackage(row[0]))
-                    .should()
-                    .dependOnClassesThat(
-                        resideInAPackage("dev.tidemark..").and(not(resideInAnyPackage(row))))
-                    .check(classes));
+        .forEach(row ->
+            noClasses()
+                .that(resideInAPackage(row[0]))
+                .should()
+                .dependOnClassesThat(
+                    resideInAPackage("dev.tidemark..").and(not(resideInAnyPackage(row))))
+                .check(classes));
   }
 
   @ArchTest
@@ -176,11 +175,10 @@ class ModuleTableTest {
     return TABLE
         .lines()
         .map(line -> line.replace("BASE", BASE) + " " + COMMON)
-        .map(
-            line ->
-                Arrays.stream(line.split("[: ]+"))
-                    .map(ModuleTableTest::pattern)
-                    .toArray(String[]::new));
+        .map(line ->
+            Arrays.stream(line.split("[: ]+"))
+                .map(ModuleTableTest::pattern)
+                .toArray(String[]::new));
   }
 
   private static String pattern(String name) {

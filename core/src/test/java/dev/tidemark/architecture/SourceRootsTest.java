@@ -19,9 +19,8 @@ class SourceRootsTest {
     try (Stream<Path> modules = Files.list(Path.of(".."))) {
       roots =
           modules
-              .flatMap(
-                  module ->
-                      Stream.of(module.resolve("src/main/java"), module.resolve("src/test/java")))
+              .flatMap(module ->
+                  Stream.of(module.resolve("src/main/java"), module.resolve("src/test/java")))
               .filter(Files::isDirectory)
               .toList();
     }

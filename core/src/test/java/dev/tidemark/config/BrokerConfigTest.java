@@ -52,7 +52,7 @@ class BrokerConfigTest {
   void every_supported_key_accepts_kafkas_default() {
     for (ConfigDefinition<?> setting : kafkasKeys()) {
       ConfigKey key = Objects.requireNonNull(BrokerKeys.find(setting.name()));
-      if (key.hasDefault() && key.defaultValue != null && key.defaultValue != "") {
+      if (key.hasDefault() && key.defaultValue != null && !key.defaultValue.equals("")) {
         String text = ConfigDef.convertToString(key.defaultValue, key.type);
         assertThat(setting.parse(Objects.requireNonNull(text))).as(setting.name()).isNotNull();
       }
@@ -183,13 +183,12 @@ class BrokerConfigTest {
   @Test
   void raisingOnlyTheHeartbeatIntervalSelectsKafkasSessionTimeout() {
     Map.of("100", 3_000, "500", 3_000, "501", 9_000, "4500", 9_000)
-        .forEach(
-            (intervalMs, sessionMs) ->
-                assertThat(
-                        BrokerConfig.parse(Map.of("broker.heartbeat.interval.ms", intervalMs))
-                            .cluster()
-                            .sessionTimeoutMs())
-                    .isEqualTo(sessionMs));
+        .forEach((intervalMs, sessionMs) ->
+            assertThat(
+                    BrokerConfig.parse(Map.of("broker.heartbeat.interval.ms", intervalMs))
+                        .cluster()
+                        .sessionTimeoutMs())
+                .isEqualTo(sessionMs));
   }
 
   @Test

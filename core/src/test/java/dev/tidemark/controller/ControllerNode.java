@@ -76,16 +76,14 @@ final class ControllerNode {
     RaftMetadataLog started = log;
     Controller starting = controller;
     SimShard shard = control;
-    shard.execute(
-        () -> {
-          network.listen(
-              shard, PORT, LISTENER, QuorumListener.acceptor(started, shard, CLUSTER, id()));
-          try {
-            starting.start();
-          } catch (IOException e) {
-            throw new AssertionError(e);
-          }
-        });
+    shard.execute(() -> {
+      network.listen(shard, PORT, LISTENER, QuorumListener.acceptor(started, shard, CLUSTER, id()));
+      try {
+        starting.start();
+      } catch (IOException e) {
+        throw new AssertionError(e);
+      }
+    });
   }
 
   void kill() {

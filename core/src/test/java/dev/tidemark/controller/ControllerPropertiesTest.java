@@ -87,12 +87,8 @@ class ControllerPropertiesTest {
           batches.subList(Math.max(0, batches.size() - SHOWN_BATCHES), batches.size())) {
         batch
             .records()
-            .forEach(
-                record ->
-                    text.append("\n")
-                        .append(batch.baseOffset())
-                        .append(' ')
-                        .append(record.message()));
+            .forEach(record ->
+                text.append("\n").append(batch.baseOffset()).append(' ').append(record.message()));
       }
       return text.toString();
     }
@@ -361,15 +357,14 @@ class ControllerPropertiesTest {
       for (TopicImage topic : cluster.view.image().topics().topicsByName().values()) {
         topic
             .partitions()
-            .forEach(
-                (index, state) -> {
-                  if (state.isr.length + state.elr.length > 0
-                      || !records.diverges(new PartitionKey(topic.id(), index), state)) {
-                    assertThat(state.hasLeader())
-                        .as("a leader of %s-%d: %s", topic.name(), index, state)
-                        .isTrue();
-                  }
-                });
+            .forEach((index, state) -> {
+              if (state.isr.length + state.elr.length > 0
+                  || !records.diverges(new PartitionKey(topic.id(), index), state)) {
+                assertThat(state.hasLeader())
+                    .as("a leader of %s-%d: %s", topic.name(), index, state)
+                    .isTrue();
+              }
+            });
       }
     }
 

@@ -307,11 +307,10 @@ class ControllerTest {
 
     assertThat(secondEpoch).isGreaterThan(firstEpoch);
     assertThat(image("t").partitions().values())
-        .allSatisfy(
-            partition -> {
-              assertThat(partition.leader).isEqualTo(1);
-              assertThat(partition.leaderEpoch).isEqualTo(1);
-            });
+        .allSatisfy(partition -> {
+          assertThat(partition.leader).isEqualTo(1);
+          assertThat(partition.leaderEpoch).isEqualTo(1);
+        });
   }
 
   @Test

@@ -103,9 +103,8 @@ class ControllersOnRaftTest {
         "a controller that decides",
         () ->
             nodes.stream()
-                .anyMatch(
-                    node ->
-                        node.isActive() && node.image().features().metadataVersion().isPresent()));
+                .anyMatch(node ->
+                    node.isActive() && node.image().features().metadataVersion().isPresent()));
     return nodes.stream().filter(ControllerNode::isActive).findFirst().orElseThrow();
   }
 
@@ -133,14 +132,13 @@ class ControllersOnRaftTest {
   private CallResult<BrokerHeartbeatResponseData> sendHeartbeat(
       ControllerNode on, int brokerId, long epoch) {
     CallResult<BrokerHeartbeatResponseData> got = new CallResult<>();
-    on.call(
-        controller ->
-            controller.heartbeat(
-                new BrokerHeartbeatRequestData()
-                    .setBrokerId(brokerId)
-                    .setBrokerEpoch(epoch)
-                    .setCurrentMetadataOffset(on.image().provenance().lastContainedOffset()),
-                got));
+    on.call(controller ->
+        controller.heartbeat(
+            new BrokerHeartbeatRequestData()
+                .setBrokerId(brokerId)
+                .setBrokerEpoch(epoch)
+                .setCurrentMetadataOffset(on.image().provenance().lastContainedOffset()),
+            got));
     return got;
   }
 
@@ -221,7 +219,7 @@ class ControllersOnRaftTest {
     nodes.stream().filter(node -> node != cut).forEach(ControllerNode::kill);
 
     CallResult<BrokerHeartbeatResponseData> got = sendHeartbeat(cut, 1, epoch);
-    boolean unused = scheduler.runUntil(() -> got.failure != null, LIMIT_MS);
+    boolean _ = scheduler.runUntil(() -> got.failure != null, LIMIT_MS);
 
     assertThat(got.result).isNull();
   }

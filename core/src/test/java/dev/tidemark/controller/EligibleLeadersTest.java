@@ -151,6 +151,10 @@ class EligibleLeadersTest {
 
   @Test
   void with_empty_isr_and_elr_all_logs_are_awaited_and_the_election_is_unclean() {
+    electAfterAllLogsAreReported();
+  }
+
+  private void electAfterAllLogsAreReported() {
     stop(3);
     stop(2);
     stop(1);
@@ -176,7 +180,7 @@ class EligibleLeadersTest {
 
   @Test
   void a_recovered_leader_reports_its_recovery_with_its_next_isr_change() {
-    with_empty_isr_and_elr_all_logs_are_awaited_and_the_election_is_unclean();
+    electAfterAllLogsAreReported();
 
     assertThat(cluster.setIsr("t", 1, 2)).isEqualTo(Errors.NONE);
 

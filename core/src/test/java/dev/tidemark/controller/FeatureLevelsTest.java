@@ -54,17 +54,15 @@ class FeatureLevelsTest {
     cluster.create("t", 1, 2, 3);
     Map<String, Integer> needed =
         Map.of("tidemark.version", 2, "eligible.leader.replicas.version", 1);
-    needed.forEach(
-        (feature, level) -> {
-          assertThat(update(feature, level - 1, SAFE_DOWNGRADE)).isEqualTo(Errors.NONE);
-          assertThat(setSlack()).isEqualTo(Errors.INVALID_CONFIG);
-          assertThat(update(feature, level, UPGRADE)).isEqualTo(Errors.NONE);
-        });
+    needed.forEach((feature, level) -> {
+      assertThat(update(feature, level - 1, SAFE_DOWNGRADE)).isEqualTo(Errors.NONE);
+      assertThat(setSlack()).isEqualTo(Errors.INVALID_CONFIG);
+      assertThat(update(feature, level, UPGRADE)).isEqualTo(Errors.NONE);
+    });
     assertThat(setSlack()).isEqualTo(Errors.NONE);
-    needed.forEach(
-        (feature, level) ->
-            assertThat(update(feature, level - 1, SAFE_DOWNGRADE))
-                .isEqualTo(Errors.INVALID_UPDATE_VERSION));
+    needed.forEach((feature, level) ->
+        assertThat(update(feature, level - 1, SAFE_DOWNGRADE))
+            .isEqualTo(Errors.INVALID_UPDATE_VERSION));
   }
 
   private Errors setSlack() {

@@ -24,30 +24,27 @@ final class MetadataInvariants implements MetadataListener {
       for (TopicDelta topic : delta.topicsDelta().changedTopics().values()) {
         topic
             .partitionChanges()
-            .forEach(
-                (index, state) -> {
-                  PartitionRegistration old = topic.image().partitions().get(index);
-                  if (old != null && old.partitionEpoch != state.partitionEpoch) {
-                    checkStep(topic.name() + "-" + index, old, state);
-                  }
-                });
+            .forEach((index, state) -> {
+              PartitionRegistration old = topic.image().partitions().get(index);
+              if (old != null && old.partitionEpoch != state.partitionEpoch) {
+                checkStep(topic.name() + "-" + index, old, state);
+              }
+            });
       }
     }
     image
         .topics()
         .topicsByName()
         .values()
-        .forEach(
-            topic ->
-                topic
-                    .partitions()
-                    .forEach(
-                        (index, state) ->
-                            checkState(
-                                topic.name() + "-" + index,
-                                image,
-                                state,
-                                policy.minInsyncReplicas(image, topic.name()))));
+        .forEach(topic ->
+            topic
+                .partitions()
+                .forEach((index, state) ->
+                    checkState(
+                        topic.name() + "-" + index,
+                        image,
+                        state,
+                        policy.minInsyncReplicas(image, topic.name()))));
   }
 
   private static void checkStep(

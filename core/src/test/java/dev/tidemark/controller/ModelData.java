@@ -78,22 +78,21 @@ final class ModelData implements MetadataListener {
     for (TopicImage topic : broker.image().topics().topicsById().values()) {
       topic
           .partitions()
-          .forEach(
-              (index, state) -> {
-                if (!state.hasLeader()) {
-                  ModelReplica replica = replica(new PartitionKey(topic.id(), index), broker.id);
-                  reports.add(
-                      new ReplicaReport(
-                          topic.id(),
-                          index,
-                          state.leaderEpoch,
-                          ReplicaReport.Status.ONLINE,
-                          0,
-                          replica.log.size(),
-                          0,
-                          replica.epochs()));
-                }
-              });
+          .forEach((index, state) -> {
+            if (!state.hasLeader()) {
+              ModelReplica replica = replica(new PartitionKey(topic.id(), index), broker.id);
+              reports.add(
+                  new ReplicaReport(
+                      topic.id(),
+                      index,
+                      state.leaderEpoch,
+                      ReplicaReport.Status.ONLINE,
+                      0,
+                      replica.log.size(),
+                      0,
+                      replica.epochs()));
+            }
+          });
     }
     return reports;
   }
@@ -241,13 +240,12 @@ final class ModelData implements MetadataListener {
     for (TopicDelta topic : delta.topicsDelta().changedTopics().values()) {
       topic
           .partitionChanges()
-          .forEach(
-              (index, state) -> {
-                PartitionRegistration old = topic.image().partitions().get(index);
-                if (old != null && state.hasLeader() && old.leaderEpoch != state.leaderEpoch) {
-                  onElected(new PartitionKey(topic.id(), index), old, state);
-                }
-              });
+          .forEach((index, state) -> {
+            PartitionRegistration old = topic.image().partitions().get(index);
+            if (old != null && state.hasLeader() && old.leaderEpoch != state.leaderEpoch) {
+              onElected(new PartitionKey(topic.id(), index), old, state);
+            }
+          });
     }
   }
 

@@ -83,11 +83,10 @@ class PlacementTest {
 
     assertThat(create("three", 4, 3).errorCode()).isZero();
     assertThat(partitions("three").values())
-        .allSatisfy(
-            partition -> {
-              assertThat(partition.isr).containsExactlyInAnyOrder(1, 2);
-              assertThat(partition.leader).isNotEqualTo(3);
-            });
+        .allSatisfy(partition -> {
+          assertThat(partition.isr).containsExactlyInAnyOrder(1, 2);
+          assertThat(partition.leader).isNotEqualTo(3);
+        });
     assertThat(Errors.forCode(create("four", 1, 4).errorCode()))
         .isEqualTo(Errors.INVALID_REPLICATION_FACTOR);
   }

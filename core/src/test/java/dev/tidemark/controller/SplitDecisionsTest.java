@@ -98,7 +98,7 @@ class SplitDecisionsTest {
   void theNextControllerFinishesTheElectionsThatAConfigAllows() {
     ControlledCluster cluster = withOnlyAStaleReplica();
     cluster.log.hold();
-    var unused = cluster.trySetConfig(ConfigResource.Type.TOPIC, "t", UNCLEAN, "true");
+    var _ = cluster.trySetConfig(ConfigResource.Type.TOPIC, "t", UNCLEAN, "true");
     cluster.log.releaseOne();
     cluster.log.depose();
     cluster.log.releaseAll();
@@ -156,7 +156,7 @@ class SplitDecisionsTest {
   void theRequestThatForbidsUncleanElectionsHoldsNone() {
     ControlledCluster cluster = withOnlyAStaleReplica();
     failAppend(cluster, 2);
-    var unused = cluster.trySetConfig(ConfigResource.Type.TOPIC, "t", UNCLEAN, "true");
+    var _ = cluster.trySetConfig(ConfigResource.Type.TOPIC, "t", UNCLEAN, "true");
 
     cluster.controller.incrementalAlterConfigs(
         AdminRequests.alterConfigs(
@@ -200,7 +200,7 @@ class SplitDecisionsTest {
         };
     for (int ms = 0; ms < 20_000 && !cluster.partition("t").hasLeader(); ms++) {
       if (ms % 1_000 == 500) {
-        var unused = cluster.send(cluster.heartbeat(2));
+        var _ = cluster.send(cluster.heartbeat(2));
       }
       cluster.control.advance(1);
       cluster.data.runAll();
@@ -225,7 +225,7 @@ class SplitDecisionsTest {
     assertThat(leaders(cluster)).containsExactly(2, -1, -1);
     cluster.log.hold();
 
-    var unused = cluster.trySetConfig(ConfigResource.Type.TOPIC, "t", MIN_ISR, "2");
+    var _ = cluster.trySetConfig(ConfigResource.Type.TOPIC, "t", MIN_ISR, "2");
     cluster.log.releaseOne();
     cluster.data.runAll();
 

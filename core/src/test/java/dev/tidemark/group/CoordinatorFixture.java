@@ -70,13 +70,12 @@ final class CoordinatorFixture {
   /** Creates the topics t0, t1 and so on, with one partition each. */
   CoordinatorFixture(int topics) {
     view.addListener(groups);
-    publish(
-        delta -> {
-          addTopic(delta, Topic.GROUP_METADATA_TOPIC_NAME, OFFSETS_ID);
-          for (int i = 0; i < topics; i++) {
-            addTopic(delta, "t" + i, new Uuid(2, i));
-          }
-        });
+    publish(delta -> {
+      addTopic(delta, Topic.GROUP_METADATA_TOPIC_NAME, OFFSETS_ID);
+      for (int i = 0; i < topics; i++) {
+        addTopic(delta, "t" + i, new Uuid(2, i));
+      }
+    });
     groups.whenStarted(() -> {});
     shard.runAll();
   }
@@ -108,11 +107,10 @@ final class CoordinatorFixture {
   /** Replaces the offsets topic with an empty one, in a single metadata update. */
   void recreateOffsetsTopic() {
     partition.clear();
-    publish(
-        delta -> {
-          delta.replay(new RemoveTopicRecord().setTopicId(OFFSETS_ID));
-          addTopic(delta, Topic.GROUP_METADATA_TOPIC_NAME, new Uuid(3, 3));
-        });
+    publish(delta -> {
+      delta.replay(new RemoveTopicRecord().setTopicId(OFFSETS_ID));
+      addTopic(delta, Topic.GROUP_METADATA_TOPIC_NAME, new Uuid(3, 3));
+    });
     shard.runAll();
   }
 

@@ -27,7 +27,7 @@ class CoordinatorTurnsTest {
   @Test
   void slowFetchesDoNotShareAnEvent() {
     for (int i = 0; i < REQUESTS; i++) {
-      var unused = node.fetch().thenRun(() -> clock.advanceMs(EACH_MS));
+      var _ = node.fetch().thenRun(() -> clock.advanceMs(EACH_MS));
     }
 
     assertOnePerEvent();
@@ -45,7 +45,7 @@ class CoordinatorTurnsTest {
   @Test
   void slowResponsesOfOneDetourDoNotShareAnEvent() {
     for (int i = 0; i < REQUESTS; i++) {
-      var unused =
+      var _ =
           node.groups
               .coordinator()
               .describeGroups(CoordinatorFixture.context(ApiKeys.DESCRIBE_GROUPS), List.of("g"))

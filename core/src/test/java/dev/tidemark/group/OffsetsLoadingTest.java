@@ -23,7 +23,7 @@ class OffsetsLoadingTest {
       node.shard.runAll();
       bytes += threads.getCurrentThreadAllocatedBytes() - before;
       node.shard.release();
-      boolean unused = node.shard.runNext();
+      boolean _ = node.shard.runNext();
     }
     return bytes;
   }
@@ -31,7 +31,7 @@ class OffsetsLoadingTest {
   @Test
   void aLargeGroupIsNotReplayedOnTheShard() {
     CoordinatorFixture node = new CoordinatorFixture(TOPICS);
-    var unused = node.join("g", IntStream.range(0, TOPICS).mapToObj(i -> "t" + i).toList());
+    var _ = node.join("g", IntStream.range(0, TOPICS).mapToObj(i -> "t" + i).toList());
     node.shard.runAll();
     long bytes = 0;
     for (int load = 0; load < 2; load++) { // the first also loads classes
@@ -51,7 +51,7 @@ class OffsetsLoadingTest {
   void groupsThatJoinJustBeforeAResignationTakeNoHeapAfterIt() {
     CoordinatorFixture node = new CoordinatorFixture(1);
     for (int i = 0; i < 10; i++) {
-      var unused = node.join("g" + i, List.of("t0"));
+      var _ = node.join("g" + i, List.of("t0"));
     }
     node.elect(2);
     node.shard.runAll();

@@ -22,7 +22,7 @@ class OvertakenElectionTest {
       assertThat(node.commit(offset)).isEqualTo(Errors.NONE);
     }
     node.shard.hold(CoordinatorFixture.QUEUE);
-    var unused = node.join("other", List.of("t0"));
+    var _ = node.join("other", List.of("t0"));
     for (int leader : List.of(2, 1, 2, 1)) {
       node.elect(leader);
       node.shard.runAll();
@@ -35,7 +35,7 @@ class OvertakenElectionTest {
     List<CompletableFuture<OffsetFetchResponseGroup>> fetches = new ArrayList<>();
     for (int i = 0; i < 1_000; i++) {
       fetches.add(node.fetch());
-      boolean unused = node.shard.runNext();
+      boolean _ = node.shard.runNext();
     }
     node.shard.runAll();
 
@@ -43,11 +43,10 @@ class OvertakenElectionTest {
         .filteredOn(fetch -> !fetch.isCompletedExceptionally())
         .map(fetch -> fetch.getNow(null))
         .filteredOn(group -> group.errorCode() == Errors.NONE.code())
-        .map(
-            group ->
-                group.topics().isEmpty()
-                    ? -1
-                    : group.topics().get(0).partitions().get(0).committedOffset())
+        .map(group ->
+            group.topics().isEmpty()
+                ? -1
+                : group.topics().get(0).partitions().get(0).committedOffset())
         .containsOnly(LAST_COMMIT);
   }
 

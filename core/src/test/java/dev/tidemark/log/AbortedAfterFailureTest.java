@@ -42,14 +42,13 @@ class AbortedAfterFailureTest {
     fixture
         .disk
         .faults()
-        .failWhere(
-            path -> {
-              boolean fails = left[0]-- == 0;
-              if (fails && isBug) {
-                throw new IllegalStateException("a bug");
-              }
-              return fails;
-            });
+        .failWhere(path -> {
+          boolean fails = left[0]-- == 0;
+          if (fails && isBug) {
+            throw new IllegalStateException("a bug");
+          }
+          return fails;
+        });
   }
 
   /** Whether a read_committed consumer would get the record once the whole log is committed. */

@@ -61,7 +61,7 @@ class ActiveLogsTest {
   private void runPeriodicWork() {
     for (int round = 0; round < 3; round++) {
       for (PartitionLog log : logs) {
-        boolean unused = log.files().takeChanged();
+        boolean _ = log.files().takeChanged();
         List<String> deleted = log.files().takeFilesToDelete();
         assertThat(deleted).allMatch(name -> name.endsWith(FileNames.DELETED));
       }

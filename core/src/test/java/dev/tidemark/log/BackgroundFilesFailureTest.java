@@ -39,7 +39,7 @@ class BackgroundFilesFailureTest {
     List<String> removed = log.files().takeFilesToDelete();
     log.retention().advanceLogStartOffset(2, 3);
     fixture.disk.faults().failNext(DiskFaults.Change.DELETE, 0);
-    Throwable unused = catchThrowable(() -> log.retention().deleteOldSegments(3));
+    Throwable _ = catchThrowable(() -> log.retention().deleteOldSegments(3));
     shard.runAll();
     assertThat(log.failure()).startsWith("retention failed");
     return removed;
@@ -58,7 +58,7 @@ class BackgroundFilesFailureTest {
   @ValueSource(booleans = {false, true})
   void readCommittedGoesOnAfterRetentionHasFailed(boolean inBackground) throws Exception {
     PartitionLog log = open(inBackground);
-    List<String> unused = failSecondRetention(log);
+    List<String> _ = failSecondRetention(log);
 
     assertThat(log.abortedTransactions(2, 3)).isEmpty();
   }
@@ -74,7 +74,7 @@ class BackgroundFilesFailureTest {
     assertThatThrownBy(() -> log.appendReplicated(fixture.replicated(2, 0, VALUE), true))
         .isInstanceOf(SegmentRollingException.class);
     fixture.disk.faults().failNext(DiskFaults.Change.CREATE, filesCreated);
-    Throwable unused = catchThrowable(() -> log.truncation().truncateTo(1));
+    Throwable _ = catchThrowable(() -> log.truncation().truncateTo(1));
     fixture.disk.faults().failNext(DiskFaults.Change.CREATE, -1);
     shard.runAll();
     fixture.disk.processKill();

@@ -125,7 +125,7 @@ class BackgroundFilesTest {
   @Test
   void aKillBeforeTheRenamesOfATruncationLeavesTheOldLog() throws Exception {
     log.syncs().flushAndWait();
-    FlushTask unused = log.truncation().truncateToAsync(0, null);
+    FlushTask _ = log.truncation().truncateToAsync(0, null);
 
     assertThat(LogFixture.bases(fixture.openAfterKill(0))).containsExactly(0L, 1L);
   }

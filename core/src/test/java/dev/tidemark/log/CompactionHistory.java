@@ -259,11 +259,10 @@ final class CompactionHistory {
     boolean hidden =
         batch.isTransactional()
             && aborted.stream()
-                .anyMatch(
-                    txn ->
-                        txn.producerId() == batch.producerId()
-                            && batch.baseOffset() >= txn.firstOffset()
-                            && batch.lastOffset() < txn.lastOffset());
+                .anyMatch(txn ->
+                    txn.producerId() == batch.producerId()
+                        && batch.baseOffset() >= txn.firstOffset()
+                        && batch.lastOffset() < txn.lastOffset());
     for (Record record : batch) {
       Appended original = appended.get(record.offset());
       assertThat(original).as("a record at %s", record.offset()).isNotNull();

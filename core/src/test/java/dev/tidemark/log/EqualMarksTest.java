@@ -120,11 +120,10 @@ class EqualMarksTest {
     Map<Long, Boolean> kept = recordsOf(leader());
     Map<Long, Boolean> ofKafka = recordsIn(kafka.batches());
     assertThat(kept).containsAllEntriesOf(ofKafka);
-    kept.forEach(
-        (offset, hasValue) ->
-            assertThat(hasValue ? ofKafka.containsKey(offset) : offset >= mark.purgedBelow())
-                .as("offset %d may stay under %s", offset, mark)
-                .isTrue());
+    kept.forEach((offset, hasValue) ->
+        assertThat(hasValue ? ofKafka.containsKey(offset) : offset >= mark.purgedBelow())
+            .as("offset %d may stay under %s", offset, mark)
+            .isTrue());
     for (PartitionLog log : logs) {
       if (random.nextInt(3) == 0) {
         applyMark(log);

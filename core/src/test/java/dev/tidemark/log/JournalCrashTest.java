@@ -105,7 +105,7 @@ class JournalCrashTest {
           assertThat(log.failure()).isNotNull();
         }
         for (int events = random.nextInt(12); events > 0; events--) {
-          boolean unused = node.shard.runNext();
+          boolean _ = node.shard.runNext();
         }
       }
       node.shard.runAll();

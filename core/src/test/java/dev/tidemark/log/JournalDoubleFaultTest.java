@@ -2,7 +2,6 @@ package dev.tidemark.log;
 
 import static dev.tidemark.log.JournalFixture.FILE;
 import static dev.tidemark.log.JournalFixture.id;
-import static dev.tidemark.log.JournalFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -43,7 +42,7 @@ class JournalDoubleFaultTest {
     }
     node.restartAfterPowerLoss(1);
 
-    assertThat(values(node.open(0))).endsWith("acknowledged");
+    assertThat(JournalFixture.values(node.open(0))).endsWith("acknowledged");
   }
 
   @Test
@@ -66,7 +65,7 @@ class JournalDoubleFaultTest {
     node.restartAfterPowerLoss(1);
 
     assertThat(synced).isEqualTo(3);
-    assertThat(values(node.open(0))).endsWith("journaled", tail);
+    assertThat(JournalFixture.values(node.open(0))).endsWith("journaled", tail);
   }
 
   /** The journal refills the segment up to the batch that was flushed directly. */
@@ -92,7 +91,7 @@ class JournalDoubleFaultTest {
 
     node.start();
 
-    assertThat(values(node.open(0))).endsWith("journaled");
+    assertThat(JournalFixture.values(node.open(0))).endsWith("journaled");
     assertThat(node.expectedEnd(0)).isEqualTo(ReplicaManifest.UNKNOWN_END);
   }
 
@@ -117,7 +116,8 @@ class JournalDoubleFaultTest {
 
     node.logDir.journal().restore(id(0));
 
-    assertThat(values(node.open(0, node.logDir.reopenOptions(id(0))))).endsWith("journaled");
+    assertThat(JournalFixture.values(node.open(0, node.logDir.reopenOptions(id(0)))))
+        .endsWith("journaled");
     assertThat(node.expectedEnd(0)).isEqualTo(ReplicaManifest.UNKNOWN_END);
   }
 
@@ -155,7 +155,7 @@ class JournalDoubleFaultTest {
     log.rolls().roll();
     log.syncs().flushAndWait();
     node.write(log, "truncated");
-    FlushTask unused = log.truncation().truncateToAsync(1, null);
+    FlushTask _ = log.truncation().truncateToAsync(1, null);
     node.disk.processKill();
     JournalReplay.Outcome first =
         JournalReplay.atStartup(node.data(), List.of(), any -> 0, true, Assertions::fail);
@@ -178,7 +178,7 @@ class JournalDoubleFaultTest {
     assertThat(log.syncs().syncedEndOffset()).isEqualTo(log.logEndOffset());
 
     node.logDir.journal().restore(id(0));
-    assertThat(values(node.open(0))).endsWith("first");
+    assertThat(JournalFixture.values(node.open(0))).endsWith("first");
     node.shard.advance(5_000);
     node.write(log, "creates the journal");
     node.write(log, "journaled");
@@ -246,7 +246,7 @@ class JournalDoubleFaultTest {
     assertThatThrownBy(() -> logDir.replayJournal(List.of(), node.shard.clock()))
         .hasMessageContainingAll("Input/output error", "delete it to give up the records");
     node.start();
-    assertThat(values(node.open(0))).endsWith("acknowledged");
+    assertThat(JournalFixture.values(node.open(0))).endsWith("acknowledged");
   }
 
   @Test

@@ -110,14 +110,13 @@ final class JournalFixture implements Journal.Port {
     log.append(batch, 0, AppendOrigin.CLIENT);
     boolean isJournaling =
         log.syncs()
-            .syncInJournal(
-                isDurable -> {
-                  if (isDurable) {
-                    acknowledge(log);
-                  } else {
-                    flush(log);
-                  }
-                });
+            .syncInJournal(isDurable -> {
+              if (isDurable) {
+                acknowledge(log);
+              } else {
+                flush(log);
+              }
+            });
     if (!isJournaling) {
       flush(log);
     }

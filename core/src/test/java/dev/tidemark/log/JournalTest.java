@@ -2,7 +2,6 @@ package dev.tidemark.log;
 
 import static dev.tidemark.log.JournalFixture.FILE;
 import static dev.tidemark.log.JournalFixture.id;
-import static dev.tidemark.log.JournalFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -46,7 +45,7 @@ class JournalTest {
     assertThat(node.acknowledged.values()).hasSize(100).containsOnly(3L);
     node.restartAfterPowerLoss(1);
     for (int i = 0; i < 100; i++) {
-      assertThat(values(node.open(i))).endsWith("shared");
+      assertThat(JournalFixture.values(node.open(i))).endsWith("shared");
       assertThat(node.expectedEnd(i)).isZero();
     }
   }
@@ -67,7 +66,7 @@ class JournalTest {
     assertThat(sharing).allMatch(log -> log.syncs().syncedEndOffset() < 3);
     node.restartAfterPowerLoss(1);
     for (int i = 0; i < 3; i++) {
-      assertThat(values(node.open(i))).endsWith(large);
+      assertThat(JournalFixture.values(node.open(i))).endsWith(large);
     }
   }
 
@@ -121,7 +120,7 @@ class JournalTest {
     assertThat(log.syncs().syncedEndOffset()).isEqualTo(log.logEndOffset());
     assertThat(node.data().size(FILE)).isLessThanOrEqualTo(SMALL);
     node.restartAfterPowerLoss(1);
-    assertThat(values(node.open(0))).endsWith("only in the journal");
+    assertThat(JournalFixture.values(node.open(0))).endsWith("only in the journal");
   }
 
   @Test
@@ -159,7 +158,7 @@ class JournalTest {
     node.write(log, "after");
     assertThat(log.syncs().syncedEndOffset()).isEqualTo(4);
     node.restartAfterPowerLoss(1);
-    assertThat(values(node.open(0))).endsWith("before", "during", "after");
+    assertThat(JournalFixture.values(node.open(0))).endsWith("before", "during", "after");
     assertThat(node.expectedEnd(0)).isZero();
   }
 
@@ -178,7 +177,8 @@ class JournalTest {
     log.close(false);
     node.data().directory("orders-0").create(); // evicts the dropped pages
     node.logDir.journal().restore(id(0));
-    assertThat(values(node.open(0, LogOpenOptions.afterFailure(0, 0)))).endsWith("acknowledged");
+    assertThat(JournalFixture.values(node.open(0, LogOpenOptions.afterFailure(0, 0))))
+        .endsWith("acknowledged");
   }
 
   @Test
@@ -192,7 +192,7 @@ class JournalTest {
     node.write(log, "new");
 
     node.restartAfterPowerLoss(1);
-    assertThat(values(node.open(0))).hasSize(4).endsWith("kept", "new");
+    assertThat(JournalFixture.values(node.open(0))).hasSize(4).endsWith("kept", "new");
     assertThat(node.expectedEnd(0)).isZero();
   }
 
@@ -203,11 +203,11 @@ class JournalTest {
     log.rolls().roll();
     log.syncs().flushAndWait();
     node.write(log, "truncated");
-    FlushTask unused = log.truncation().truncateFullyAndStartAtAsync(2);
+    FlushTask _ = log.truncation().truncateFullyAndStartAtAsync(2);
 
     node.disk.processKill();
     node.start();
-    assertThat(values(node.open(0))).isEmpty();
+    assertThat(JournalFixture.values(node.open(0))).isEmpty();
   }
 
   @Test
@@ -221,7 +221,7 @@ class JournalTest {
     node.openAndWarm(0);
 
     node.restartAfterPowerLoss(1);
-    assertThat(values(node.open(0))).hasSize(2).doesNotContain("deleted");
+    assertThat(JournalFixture.values(node.open(0))).hasSize(2).doesNotContain("deleted");
     assertThat(node.expectedEnd(0)).isZero();
   }
 
@@ -274,8 +274,8 @@ class JournalTest {
     node.open(1).truncation().truncateTo(2);
 
     node.restartAfterPowerLoss(2);
-    assertThat(values(node.open(0))).endsWith("first");
-    assertThat(values(node.open(1))).doesNotContain("second");
+    assertThat(JournalFixture.values(node.open(0))).endsWith("first");
+    assertThat(JournalFixture.values(node.open(1))).doesNotContain("second");
   }
 
   @Test
@@ -284,7 +284,7 @@ class JournalTest {
     Directory to = moveByHandAfterPowerLoss(node);
     node.start();
 
-    assertThat(values(openIn(to, node))).endsWith("acknowledged");
+    assertThat(JournalFixture.values(openIn(to, node))).endsWith("acknowledged");
   }
 
   @Test
@@ -300,7 +300,7 @@ class JournalTest {
         .hasMessageContaining("cannot be restored");
     assertThat(node.logDir.journal().tryToRemove()).isFalse();
     second.restore(id(0));
-    assertThat(values(openIn(to, node))).endsWith("acknowledged");
+    assertThat(JournalFixture.values(openIn(to, node))).endsWith("acknowledged");
     assertThat(node.logDir.journal().tryToRemove()).isTrue();
   }
 

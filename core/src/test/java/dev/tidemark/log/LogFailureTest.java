@@ -83,22 +83,20 @@ class LogFailureTest {
     int[] left = {step};
     own.disk
         .faults()
-        .failWhere(
-            path -> {
-              boolean isDue = left[0]-- == 0;
-              if (isDue && isBug) {
-                throw new IllegalStateException("a bug");
-              }
-              return isDue;
-            });
+        .failWhere(path -> {
+          boolean isDue = left[0]-- == 0;
+          if (isDue && isBug) {
+            throw new IllegalStateException("a bug");
+          }
+          return isDue;
+        });
     Throwable thrown =
-        catchThrowable(
-            () -> {
-              var unused =
-                  fully
-                      ? log.truncation().truncateFullyAndStartAtAsync(0)
-                      : log.truncation().truncateToAsync(1, null);
-            });
+        catchThrowable(() -> {
+          var _ =
+              fully
+                  ? log.truncation().truncateFullyAndStartAtAsync(0)
+                  : log.truncation().truncateToAsync(1, null);
+        });
     own.disk.faults().failWhere(path -> false);
 
     assertThat(own.openAfterKill(0).logEndOffset())
@@ -119,13 +117,12 @@ class LogFailureTest {
       int[] left = {step};
       own.disk
           .faults()
-          .failWhere(
-              path -> {
-                if (left[0]-- == 0) {
-                  throw new IllegalStateException("a bug");
-                }
-                return false;
-              });
+          .failWhere(path -> {
+            if (left[0]-- == 0) {
+              throw new IllegalStateException("a bug");
+            }
+            return false;
+          });
       Throwable thrown = catchThrowable(() -> own.append(log, 2, "rolls"));
       if (thrown == null) {
         assertThat(step).isGreaterThan(5);

@@ -223,14 +223,9 @@ class LogRecoveryTest {
     log.close(true);
     List<String> before = fixture.dir().list();
     LogId other = new LogId("orders", 0, new Uuid(7, 7));
-    assertThatThrownBy(
-            () ->
-                PartitionLog.open(
-                    other,
-                    fixture.dir(),
-                    fixture.settings,
-                    LogOpenOptions.unknown(),
-                    fixture.clock))
+    assertThatThrownBy(() ->
+            PartitionLog.open(
+                other, fixture.dir(), fixture.settings, LogOpenOptions.unknown(), fixture.clock))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("belongs to the topic id");
     assertThat(fixture.dir().list()).isEqualTo(before);

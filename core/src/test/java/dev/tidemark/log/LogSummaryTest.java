@@ -65,7 +65,7 @@ class LogSummaryTest {
     PartitionLog before = other.open();
     other.append(before, 0, "v");
     before.rolls().roll();
-    FlushTask unused = before.syncs().flush();
+    FlushTask _ = before.syncs().flush();
     LogSummary summary = before.files().summary();
     other.disk.processKill();
 
@@ -83,7 +83,7 @@ class LogSummaryTest {
     fixture.append(before, 0, "v");
     before.syncs().flushAndWait();
     before.rolls().roll();
-    FlushTask unused = before.syncs().flush();
+    FlushTask _ = before.syncs().flush();
     LogSummary summary = before.files().summary();
     fixture.disk.processKill();
 

@@ -54,7 +54,7 @@ public final class PageCache {
 
     CachedFile(LogFile file) {
       this.file = file;
-      this.cold = evicted.computeIfAbsent(file.path(), unused -> new BitSet());
+      this.cold = evicted.computeIfAbsent(file.path(), _ -> new BitSet());
       opened.add(file);
     }
 

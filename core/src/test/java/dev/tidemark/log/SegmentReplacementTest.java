@@ -99,15 +99,13 @@ class SegmentReplacementTest {
       for (var batch : MemoryRecords.readableRecords(file).batches()) {
         if (!batch.isControlBatch()
             && aborted.stream()
-                .noneMatch(
-                    txn ->
-                        txn.producerId() == batch.producerId()
-                            && txn.firstOffset() <= batch.baseOffset())) {
-          batch.forEach(
-              one ->
-                  live.compute(
-                      UTF_8.decode(one.key()).toString(),
-                      (key, old) -> one.hasValue() ? UTF_8.decode(one.value()).toString() : null));
+                .noneMatch(txn ->
+                    txn.producerId() == batch.producerId()
+                        && txn.firstOffset() <= batch.baseOffset())) {
+          batch.forEach(one ->
+              live.compute(
+                  UTF_8.decode(one.key()).toString(),
+                  (key, old) -> one.hasValue() ? UTF_8.decode(one.value()).toString() : null));
         }
       }
     }

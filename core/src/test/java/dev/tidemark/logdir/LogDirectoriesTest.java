@@ -186,7 +186,7 @@ class LogDirectoriesTest {
       "1@h1:9093:AAAAAAAAAAcAAAAAAAAAAQ,2@[::1]:9093:AAAAAAAAAAcAAAAAAAAAAg";
 
   private void formatListed(String folder, int nodeId, String list) throws IOException {
-    var unused =
+    var _ =
         LogDirectories.format(
             logDirs(folder),
             CLUSTER,
@@ -218,7 +218,7 @@ class LogDirectoriesTest {
 
   @Test
   void a_node_that_discovers_the_voters_is_formatted_without_a_metadata_log() throws Exception {
-    var unused =
+    var _ =
         LogDirectories.format(
             logDirs("a"), CLUSTER, 1, new InitialVoters.Unknown(), randomness, clock);
 

@@ -132,13 +132,12 @@ class LogCleanerTest {
     long full = size("compacted");
     int[] left = {fileOperation};
     disk.faults()
-        .failWhere(
-            path -> {
-              if (isSwapping() && left[0]-- == 0) {
-                throw new IllegalStateException("a bug");
-              }
-              return false;
-            });
+        .failWhere(path -> {
+          if (isSwapping() && left[0]-- == 0) {
+            throw new IllegalStateException("a bug");
+          }
+          return false;
+        });
 
     int epoch = client().leaderEpoch("compacted");
     broker.advanceMs(2 * SOON_MS);
@@ -268,18 +267,15 @@ class LogCleanerTest {
     broker = broker.stoppedAndStarted();
     AtomicBoolean hasThrown = new AtomicBoolean();
     disk.faults()
-        .failWhere(
-            path -> {
-              boolean isChoosing =
-                  StackWalker.getInstance()
-                      .walk(
-                          frames ->
-                              frames.anyMatch(one -> one.getMethodName().equals("cleanNext")));
-              if (isChoosing && !hasThrown.getAndSet(true)) {
-                throw new IllegalStateException("injected");
-              }
-              return false;
-            });
+        .failWhere(path -> {
+          boolean isChoosing =
+              StackWalker.getInstance()
+                  .walk(frames -> frames.anyMatch(one -> one.getMethodName().equals("cleanNext")));
+          if (isChoosing && !hasThrown.getAndSet(true)) {
+            throw new IllegalStateException("injected");
+          }
+          return false;
+        });
 
     assertThatThrownBy(() -> broker.advanceMs(SOON_MS)).hasStackTraceContaining("injected");
     broker.advanceMs(10 * SOON_MS);

@@ -135,10 +135,9 @@ class BrokerLifecycleTest {
   @Test
   void anExceptionInARequestedHeartbeatFailsTheShardAndNotTheCaller() {
     BrokerLifecycle life = running();
-    life.shardStatus(
-        done -> {
-          throw new IllegalStateException("a bug");
-        });
+    life.shardStatus(done -> {
+      throw new IllegalStateException("a bug");
+    });
 
     life.sendHeartbeatNow();
 
@@ -166,7 +165,7 @@ class BrokerLifecycleTest {
 
   @Test
   void heartbeatsKeepTheLeaseAndTheSession() {
-    BrokerLifecycle unused = running();
+    BrokerLifecycle _ = running();
     for (int i = 0; i < 30; i++) {
       advance(1_000);
       assertThat(isHeld()).as("after %s s", i).isTrue();
@@ -190,7 +189,7 @@ class BrokerLifecycleTest {
   }
 
   private void assertLeaseExpiresBeforeSession() {
-    BrokerLifecycle unused = running();
+    BrokerLifecycle _ = running();
     known.set(ActiveController.NONE);
     advance(5_000);
     assertThat(isHeld()).isTrue();

@@ -19,15 +19,13 @@ class MetadataViewTest {
   @Test
   void aFailingListenerIsReportedWithTheOffset() {
     MetadataView view = new MetadataView();
-    view.addListener(
-        (delta, image) -> {
-          throw new IllegalStateException("for this test");
-        });
-    assertThatThrownBy(
-            () ->
-                view.publish(
-                    new MetadataDelta.Builder().setImage(MetadataImage.EMPTY).build(),
-                    MetadataImage.EMPTY))
+    view.addListener((delta, image) -> {
+      throw new IllegalStateException("for this test");
+    });
+    assertThatThrownBy(() ->
+            view.publish(
+                new MetadataDelta.Builder().setImage(MetadataImage.EMPTY).build(),
+                MetadataImage.EMPTY))
         .isInstanceOf(MetadataApplyException.class)
         .hasMessageContaining("failed to apply the metadata up to offset -1")
         .hasMessageContaining("for this test");
@@ -37,12 +35,11 @@ class MetadataViewTest {
   void aListenerThatIsAddedDuringAnUpdateGetsOnlyLaterOnes() {
     MetadataView view = new MetadataView();
     List<Long> offsets = new ArrayList<>();
-    view.addListener(
-        (delta, image) -> {
-          if (image.offset() == 0) {
-            view.addListener((laterDelta, later) -> offsets.add(later.offset()));
-          }
-        });
+    view.addListener((delta, image) -> {
+      if (image.offset() == 0) {
+        view.addListener((laterDelta, later) -> offsets.add(later.offset()));
+      }
+    });
 
     change(view, new TopicRecord().setName("a").setTopicId(new Uuid(1, 1)));
     change(view, new TopicRecord().setName("b").setTopicId(new Uuid(1, 2)));
@@ -91,10 +88,9 @@ class MetadataViewTest {
   void aChangeThatFailedDoesNotCountAsApplied() {
     MetadataView view = new MetadataView();
     change(view, new TopicRecord().setName("t").setTopicId(new Uuid(1, 1)));
-    view.addListener(
-        (delta, image) -> {
-          throw new IllegalStateException("for this test");
-        });
+    view.addListener((delta, image) -> {
+      throw new IllegalStateException("for this test");
+    });
 
     assertThatThrownBy(() -> change(view, new RemoveTopicRecord().setTopicId(new Uuid(1, 1))))
         .isInstanceOf(MetadataApplyException.class);
@@ -106,10 +102,9 @@ class MetadataViewTest {
   void anErrorDoesNotCountAsAppliedEitherAndAStackOverflowStopsTheNode() {
     for (Error error : List.of(new NoClassDefFoundError(), new StackOverflowError())) {
       MetadataView view = new MetadataView();
-      view.addListener(
-          (delta, image) -> {
-            throw error;
-          });
+      view.addListener((delta, image) -> {
+        throw error;
+      });
 
       assertThatThrownBy(
               () -> change(view, new TopicRecord().setName("t").setTopicId(new Uuid(1, 1))))

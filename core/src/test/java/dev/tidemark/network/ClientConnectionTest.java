@@ -212,10 +212,9 @@ class ClientConnectionTest {
     receive(metadata(), 1);
     receive(metadata(), 2);
     Request failing = metadatas.remove();
-    failing.runContinuation(
-        () -> {
-          throw new IllegalStateException("for this test");
-        });
+    failing.runContinuation(() -> {
+      throw new IllegalStateException("for this test");
+    });
     shard.runAll();
     assertThat(peer.respondedIds()).containsExactly(1);
     assertThat(metadatas).hasSize(1);

@@ -25,7 +25,7 @@ class LargeFrameQueueTest {
   private final List<String> completed = new ArrayList<>();
 
   private void add(String name, Background background) {
-    var unused =
+    var _ =
         queue.add(
             ByteBuffer.allocate(0), background, Reply.whenDone(failure -> completed.add(name)));
   }

@@ -31,13 +31,12 @@ final class Passwords implements SaslMechanisms {
 
   @Override
   public SaslServer newServer(String mechanism) {
-    return new PlainSaslServer(
-        callbacks -> {
-          checks++;
-          String user = ((NameCallback) callbacks[0]).getDefaultName();
-          PlainAuthenticateCallback check = (PlainAuthenticateCallback) callbacks[1];
-          check.authenticated(new String(check.password()).equals(user + "-secret"));
-        });
+    return new PlainSaslServer(callbacks -> {
+      checks++;
+      String user = ((NameCallback) callbacks[0]).getDefaultName();
+      PlainAuthenticateCallback check = (PlainAuthenticateCallback) callbacks[1];
+      check.authenticated(new String(check.password()).equals(user + "-secret"));
+    });
   }
 
   static SaslLogin login(String user, String password) {

@@ -97,28 +97,27 @@ class PeerAuthenticationTest {
   private void echoLater(Request request) {
     String key = request.data(FindCoordinatorRequestData.class).key();
     var response = new FindCoordinatorResponseData().setHost(request.client().principal() + key);
-    var unused = far.timers().schedule(RESPONSE_DELAY_MS, () -> request.respond(response));
+    var _ = far.timers().schedule(RESPONSE_DELAY_MS, () -> request.respond(response));
   }
 
   private void send(PeerConnection peer, int number) {
-    near.execute(
-        () ->
-            peer.send(
-                ApiKeys.FIND_COORDINATOR,
-                (short) 3,
-                new FindCoordinatorRequestData().setKey(" " + number),
-                5_000,
-                new PeerConnection.ResponseHandler() {
-                  @Override
-                  public void onResponse(ApiMessage response) {
-                    outcomes.add(((FindCoordinatorResponseData) response).host());
-                  }
+    near.execute(() ->
+        peer.send(
+            ApiKeys.FIND_COORDINATOR,
+            (short) 3,
+            new FindCoordinatorRequestData().setKey(" " + number),
+            5_000,
+            new PeerConnection.ResponseHandler() {
+              @Override
+              public void onResponse(ApiMessage response) {
+                outcomes.add(((FindCoordinatorResponseData) response).host());
+              }
 
-                  @Override
-                  public void onFailed(PeerConnection.Failure failure) {
-                    outcomes.add(failure.name());
-                  }
-                }));
+              @Override
+              public void onFailed(PeerConnection.Failure failure) {
+                outcomes.add(failure.name());
+              }
+            }));
   }
 
   @Test

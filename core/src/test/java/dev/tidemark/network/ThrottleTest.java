@@ -58,7 +58,7 @@ class ThrottleTest {
     if (request.data(ProduceRequestData.class).acks() == 0) {
       request.completeWithoutResponse();
     } else {
-      var unused = shard.timers().schedule(5, () -> request.respond(new ProduceResponseData()));
+      var _ = shard.timers().schedule(5, () -> request.respond(new ProduceResponseData()));
     }
   }
 

@@ -16,13 +16,12 @@ final class AbsentApis {
   /** Groups the unsupported APIs by reason. Each must have one. */
   static Map<String, List<String>> byReason(List<ApiKeys> absent) {
     Map<String, List<String>> all = new LinkedHashMap<>();
-    REASONS.forEach(
-        (reason, apis) -> {
-          List<String> names = apis.stream().filter(absent::contains).map(api -> api.name).toList();
-          if (!names.isEmpty()) {
-            all.put(reason, names);
-          }
-        });
+    REASONS.forEach((reason, apis) -> {
+      List<String> names = apis.stream().filter(absent::contains).map(api -> api.name).toList();
+      if (!names.isEmpty()) {
+        all.put(reason, names);
+      }
+    });
     for (ApiKeys api : absent) {
       if (REASONS.values().stream().noneMatch(apis -> apis.contains(api))) {
         throw new AssertionError(api.name + " is not answered, and no reason is given");

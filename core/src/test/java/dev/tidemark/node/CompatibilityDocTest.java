@@ -58,9 +58,8 @@ class CompatibilityDocTest {
     }
     text.append("\n| Unsupported APIs | Reason |\n|---|---|\n");
     AbsentApis.byReason(missing)
-        .forEach(
-            (reason, names) ->
-                text.append("| %s | %s |\n".formatted(String.join(", ", names), reason)));
+        .forEach((reason, names) ->
+            text.append("| %s | %s |\n".formatted(String.join(", ", names), reason)));
     return text.toString();
   }
 }

@@ -135,16 +135,15 @@ class ControllerRequestsTest {
                 .setHost("localhost")
                 .setPort(9092));
     new TreeMap<>(dev.tidemark.metadata.ClusterFeatures.supported())
-        .forEach(
-            (name, range) ->
-                // Versions before 4 cannot encode a feature whose minimum level is 0.
-                request
-                    .features()
-                    .add(
-                        new BrokerRegistrationRequestData.Feature()
-                            .setName(name)
-                            .setMinSupportedVersion((short) Math.max(1, range.min()))
-                            .setMaxSupportedVersion(range.max())));
+        .forEach((name, range) ->
+            // Versions before 4 cannot encode a feature whose minimum level is 0.
+            request
+                .features()
+                .add(
+                    new BrokerRegistrationRequestData.Feature()
+                        .setName(name)
+                        .setMinSupportedVersion((short) Math.max(1, range.min()))
+                        .setMaxSupportedVersion(range.max())));
     return request;
   }
 

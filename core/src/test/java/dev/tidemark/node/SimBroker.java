@@ -352,7 +352,7 @@ public final class SimBroker {
   /** Reads as the HTTP API does. The read must complete without waiting. */
   public RecordResult read(ContractRead read) {
     RecordResult[] result = {null};
-    Runnable unused = broker.records().read(read, done -> result[0] = done);
+    Runnable _ = broker.records().read(read, done -> result[0] = done);
     runAll();
     return result[0];
   }

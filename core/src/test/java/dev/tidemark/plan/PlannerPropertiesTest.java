@@ -98,124 +98,105 @@ class PlannerPropertiesTest {
 
   @Test
   void noPlanReducesAPartitionsRacks() {
-    forAll(
-        (cluster, goal, plan) ->
-            plan.moves()
-                .forEach(
-                    move ->
-                        assertThat(cluster.racksOf(move.to()))
-                            .isGreaterThanOrEqualTo(
-                                Math.min(
-                                    move.to().size(),
-                                    cluster.racksOf(
-                                        cluster.partitions.get(move.partition()).target())))));
+    forAll((cluster, goal, plan) ->
+        plan.moves()
+            .forEach(move ->
+                assertThat(cluster.racksOf(move.to()))
+                    .isGreaterThanOrEqualTo(
+                        Math.min(
+                            move.to().size(),
+                            cluster.racksOf(cluster.partitions.get(move.partition()).target())))));
   }
 
   @Test
   void noPlanChangesAReplicationFactorUnasked() {
-    forAll(
-        (cluster, goal, plan) ->
-            plan.moves()
-                .forEach(
-                    move -> {
-                      int before = cluster.partitions.get(move.partition()).target().size();
-                      assertThat(move.to()).doesNotHaveDuplicates();
-                      assertThat(move.to().size())
-                          .isIn(
-                              before,
-                              goal.factors().getOrDefault(move.partition().topic(), before));
-                    }));
+    forAll((cluster, goal, plan) ->
+        plan.moves()
+            .forEach(move -> {
+              int before = cluster.partitions.get(move.partition()).target().size();
+              assertThat(move.to()).doesNotHaveDuplicates();
+              assertThat(move.to().size())
+                  .isIn(before, goal.factors().getOrDefault(move.partition().topic(), before));
+            }));
   }
 
   @Test
   void noPlanOverfillsADiskEvenBeforeOldReplicasAreDeleted() {
-    forAll(
-        (cluster, goal, plan) -> {
-          // No live broker knows the size of a partition without a leader.
-          cluster.partitions.values().stream()
-              .filter(one -> one.leader() < 0)
-              .forEach(one -> cluster.sizes.put(one.id(), 0L));
-          Map<Integer, Long> limits = new HashMap<>();
-          cluster.capacities.forEach(
-              (id, bytes) -> limits.put(id, Math.max(cluster.peakBytes(id), bytes / 100 * 90)));
-          cluster.start(plan);
-          limits.forEach(
-              (id, limit) -> assertThat(cluster.peakBytes(id)).isLessThanOrEqualTo(limit));
-        });
+    forAll((cluster, goal, plan) -> {
+      // No live broker knows the size of a partition without a leader.
+      cluster.partitions.values().stream()
+          .filter(one -> one.leader() < 0)
+          .forEach(one -> cluster.sizes.put(one.id(), 0L));
+      Map<Integer, Long> limits = new HashMap<>();
+      cluster.capacities.forEach(
+          (id, bytes) -> limits.put(id, Math.max(cluster.peakBytes(id), bytes / 100 * 90)));
+      cluster.start(plan);
+      limits.forEach((id, limit) -> assertThat(cluster.peakBytes(id)).isLessThanOrEqualTo(limit));
+    });
   }
 
   @Test
   void newReplicasGoOnlyToBrokersThatTakeThem() {
-    forAll(
-        (cluster, goal, plan) ->
-            plan.moves()
-                .forEach(
-                    move ->
-                        assertThat(move.to())
-                            .filteredOn(id -> !move.from().contains(id))
-                            .allMatch(
-                                id ->
-                                    goal.spread() == null
-                                        ? cluster.state(id) == ClusterModel.State.ACTIVE
-                                            && !goal.leaving().contains(id)
-                                        : cluster.state(id) != ClusterModel.State.DOWN
-                                            && goal.spread().brokers().contains(id))));
+    forAll((cluster, goal, plan) ->
+        plan.moves()
+            .forEach(move ->
+                assertThat(move.to())
+                    .filteredOn(id -> !move.from().contains(id))
+                    .allMatch(id ->
+                        goal.spread() == null
+                            ? cluster.state(id) == ClusterModel.State.ACTIVE
+                                && !goal.leaving().contains(id)
+                            : cluster.state(id) != ClusterModel.State.DOWN
+                                && goal.spread().brokers().contains(id))));
   }
 
   @Test
   void eachPartitionReachesTheGoalOrIsNamedInAnObstacle() {
-    forAll(
-        (cluster, goal, plan) -> {
-          cluster.start(plan);
-          assertThat(cluster.partitions.values())
-              .filteredOn(
-                  one ->
-                      plan.obstacles().stream()
-                          .noneMatch(obstacle -> obstacle.subjects().contains(one.id().toString())))
-              .allMatch(
-                  one ->
-                      Collections.disjoint(one.target(), goal.leaving())
-                          && one.target().size()
-                              == goal.factors()
-                                  .getOrDefault(one.id().topic(), one.target().size()));
-        });
+    forAll((cluster, goal, plan) -> {
+      cluster.start(plan);
+      assertThat(cluster.partitions.values())
+          .filteredOn(one ->
+              plan.obstacles().stream()
+                  .noneMatch(obstacle -> obstacle.subjects().contains(one.id().toString())))
+          .allMatch(one ->
+              Collections.disjoint(one.target(), goal.leaving())
+                  && one.target().size()
+                      == goal.factors().getOrDefault(one.id().topic(), one.target().size()));
+    });
   }
 
   @Test
   void planningAgainWhileTheMovesRunChangesNothing() {
-    forAll(
-        (cluster, goal, plan) -> {
-          cluster.start(plan);
-          assertThat(cluster.plan(goal).moves()).isEmpty();
-        });
+    forAll((cluster, goal, plan) -> {
+      cluster.start(plan);
+      assertThat(cluster.plan(goal).moves()).isEmpty();
+    });
   }
 
   /** Ended moves free space, partitions and sizes that the first plan could not use. */
   @Test
   void planningAgainAfterTheMovesChangesNothingUnlessTheyFreedSomething() {
-    forAll(
-        (cluster, goal, plan) -> {
-          boolean freesSomething =
-              plan.isLimitedByDisks()
-                  || cluster.partitions.values().stream()
-                      .anyMatch(one -> one.isMoving() || one.leader() < 0);
-          cluster.start(plan);
-          cluster.finish();
-          for (int round = 0; freesSomething && round < 5; round++) {
-            cluster.apply(goal);
-          }
-          assertThat(cluster.plan(goal).moves()).isEmpty();
-        });
+    forAll((cluster, goal, plan) -> {
+      boolean freesSomething =
+          plan.isLimitedByDisks()
+              || cluster.partitions.values().stream()
+                  .anyMatch(one -> one.isMoving() || one.leader() < 0);
+      cluster.start(plan);
+      cluster.finish();
+      for (int round = 0; freesSomething && round < 5; round++) {
+        cluster.apply(goal);
+      }
+      assertThat(cluster.plan(goal).moves()).isEmpty();
+    });
   }
 
   @Test
   void theOrderOfTheInputDoesNotMatter() {
-    forAll(
-        (cluster, goal, plan) -> {
-          ClusterModel model = cluster.model();
-          Collections.reverse(model.brokers());
-          Collections.reverse(model.partitions());
-          assertThat(Planner.plan(model, goal, TestCluster.LIMITS)).isEqualTo(plan);
-        });
+    forAll((cluster, goal, plan) -> {
+      ClusterModel model = cluster.model();
+      Collections.reverse(model.brokers());
+      Collections.reverse(model.partitions());
+      assertThat(Planner.plan(model, goal, TestCluster.LIMITS)).isEqualTo(plan);
+    });
   }
 }

@@ -87,25 +87,22 @@ final class TestCluster {
 
   ClusterModel model() {
     List<ClusterModel.Broker> brokers = new ArrayList<>();
-    racks.forEach(
-        (id, rack) -> {
-          Map<TopicPartition, Long> held = new HashMap<>();
-          partitions.values().stream()
-              .filter(one -> one.isOriginal(id))
-              .forEach(one -> held.put(one.id(), sizes.get(one.id())));
-          long total = capacities.getOrDefault(id, 1L << 50);
-          var dir =
-              new ClusterModel.LogDir(
-                  total,
-                  Math.max(0, total - held.values().stream().mapToLong(one -> one).sum()),
-                  held);
-          brokers.add(
-              new ClusterModel.Broker(
-                  id,
-                  rack,
-                  state(id),
-                  state(id) == ClusterModel.State.DOWN ? List.of() : List.of(dir)));
-        });
+    racks.forEach((id, rack) -> {
+      Map<TopicPartition, Long> held = new HashMap<>();
+      partitions.values().stream()
+          .filter(one -> one.isOriginal(id))
+          .forEach(one -> held.put(one.id(), sizes.get(one.id())));
+      long total = capacities.getOrDefault(id, 1L << 50);
+      var dir =
+          new ClusterModel.LogDir(
+              total, Math.max(0, total - held.values().stream().mapToLong(one -> one).sum()), held);
+      brokers.add(
+          new ClusterModel.Broker(
+              id,
+              rack,
+              state(id),
+              state(id) == ClusterModel.State.DOWN ? List.of() : List.of(dir)));
+    });
     return new ClusterModel(brokers, new ArrayList<>(partitions.values()));
   }
 

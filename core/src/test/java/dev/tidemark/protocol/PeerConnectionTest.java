@@ -91,24 +91,23 @@ class PeerConnectionTest {
   }
 
   private void sendRequest(PeerConnection connection, String key) {
-    shard.execute(
-        () ->
-            connection.send(
-                ApiKeys.FIND_COORDINATOR,
-                VERSION,
-                new FindCoordinatorRequestData().setKey(key),
-                1_000,
-                new PeerConnection.ResponseHandler() {
-                  @Override
-                  public void onResponse(ApiMessage response) {
-                    ends.add(((FindCoordinatorResponseData) response).host());
-                  }
+    shard.execute(() ->
+        connection.send(
+            ApiKeys.FIND_COORDINATOR,
+            VERSION,
+            new FindCoordinatorRequestData().setKey(key),
+            1_000,
+            new PeerConnection.ResponseHandler() {
+              @Override
+              public void onResponse(ApiMessage response) {
+                ends.add(((FindCoordinatorResponseData) response).host());
+              }
 
-                  @Override
-                  public void onFailed(Failure failure) {
-                    ends.add(key + " " + failure);
-                  }
-                }));
+              @Override
+              public void onFailed(Failure failure) {
+                ends.add(key + " " + failure);
+              }
+            }));
   }
 
   @Test

@@ -64,11 +64,10 @@ class MetadataSnapshotTest {
 
     void takeSnapshot() throws IOException {
       snapshots++;
-      log.takeSnapshot(
-          to -> {
-            topics.forEach(name -> to.write(record(name)));
-            to.close(true); // as Kafka's images do
-          });
+      log.takeSnapshot(to -> {
+        topics.forEach(name -> to.write(record(name)));
+        to.close(true); // as Kafka's images do
+      });
     }
 
     @Override

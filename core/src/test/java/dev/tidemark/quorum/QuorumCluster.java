@@ -151,7 +151,7 @@ final class QuorumCluster {
   boolean append(QuorumMember on, String topic, long limitMs) {
     Boolean[] committed = {null};
     on.append(topic, Reply.of(lastOffset -> committed[0] = true, cause -> committed[0] = false));
-    boolean unused = scheduler.runUntil(() -> committed[0] != null, limitMs);
+    boolean _ = scheduler.runUntil(() -> committed[0] != null, limitMs);
     return committed[0] != null && committed[0];
   }
 

@@ -26,11 +26,10 @@ class QuorumExceptionsTest {
     ExceptionTrap trap = ExceptionTrap.inPackage("quorum", PortCall.CLOCK, site);
     List<Throwable> failures = new ArrayList<>();
 
-    leader.run(
-        () -> {
-          leader.machine().setTrap(trap, (shard, failure) -> uncaught.add(failure));
-          leader.log().append(List.of(QuorumMember.record("a")), Reply.onFailure(failures::add));
-        });
+    leader.run(() -> {
+      leader.machine().setTrap(trap, (shard, failure) -> uncaught.add(failure));
+      leader.log().append(List.of(QuorumMember.record("a")), Reply.onFailure(failures::add));
+    });
     cluster.scheduler.runForMs(1);
 
     assertThat(trap.thrown()).isNotNull();

@@ -70,7 +70,7 @@ final class QuorumHistory {
   }
 
   private void later(long ms, Runnable event) {
-    var unused = cluster.scheduler.after(ms * 1_000_000, "test", "step", event);
+    var _ = cluster.scheduler.after(ms * 1_000_000, "test", "step", event);
   }
 
   // --- load ---
@@ -219,10 +219,9 @@ final class QuorumHistory {
       int place = requireNonNull(places.get(topic));
       highestOfFirst.add(Math.max(highestOfFirst.get(highestOfFirst.size() - 1), place));
     }
-    acknowledgedBefore.forEach(
-        (topic, count) ->
-            assertThat(places.getOrDefault(topic, Integer.MAX_VALUE))
-                .as("place of %s, asked for after %s were acknowledged", topic, count)
-                .isGreaterThan(highestOfFirst.get(count)));
+    acknowledgedBefore.forEach((topic, count) ->
+        assertThat(places.getOrDefault(topic, Integer.MAX_VALUE))
+            .as("place of %s, asked for after %s were acknowledged", topic, count)
+            .isGreaterThan(highestOfFirst.get(count)));
   }
 }

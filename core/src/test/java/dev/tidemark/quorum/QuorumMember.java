@@ -127,21 +127,20 @@ final class QuorumMember implements MetadataLog.Listener {
     RaftMetadataLog started = new RaftMetadataLog(dir(), settings, control, dialer);
     shard = control;
     log = started;
-    control.execute(
-        () -> {
-          network.listen(
-              control,
-              PORT,
-              LISTENER,
-              QuorumListener.acceptor(started, control, settings.clusterId(), settings.nodeId()));
-          try {
-            started.start(this);
-          } catch (IOException e) {
-            couldNotStart = true;
-            machine.exited(); // as a process does when startup fails
-            log = null;
-          }
-        });
+    control.execute(() -> {
+      network.listen(
+          control,
+          PORT,
+          LISTENER,
+          QuorumListener.acceptor(started, control, settings.clusterId(), settings.nodeId()));
+      try {
+        started.start(this);
+      } catch (IOException e) {
+        couldNotStart = true;
+        machine.exited(); // as a process does when startup fails
+        log = null;
+      }
+    });
   }
 
   /** Makes the listener run {@code throwing} at the batch that has this topic. */
@@ -198,11 +197,10 @@ final class QuorumMember implements MetadataLog.Listener {
     snapshotsTaken++;
     try {
       log()
-          .takeSnapshot(
-              to -> {
-                now.forEach(topic -> to.write(record(topic)));
-                to.close(true); // as Kafka's images do
-              });
+          .takeSnapshot(to -> {
+            now.forEach(topic -> to.write(record(topic)));
+            to.close(true); // as Kafka's images do
+          });
     } catch (IOException e) {
       snapshotsFailed++; // the next one is tried later
     }

@@ -340,21 +340,20 @@ class QuorumTest {
 
   private static boolean grants(QuorumCluster cluster, QuorumMember voter, int candidateId) {
     Boolean[] granted = {null};
-    voter.run(
-        () ->
-            voter
-                .log()
-                .handle(
-                    (short) 2,
-                    candidacy(candidateId, 50, voter),
-                    answer ->
-                        granted[0] =
-                            ((VoteResponseData) answer)
-                                .topics()
-                                .get(0)
-                                .partitions()
-                                .get(0)
-                                .voteGranted()));
+    voter.run(() ->
+        voter
+            .log()
+            .handle(
+                (short) 2,
+                candidacy(candidateId, 50, voter),
+                answer ->
+                    granted[0] =
+                        ((VoteResponseData) answer)
+                            .topics()
+                            .get(0)
+                            .partitions()
+                            .get(0)
+                            .voteGranted()));
     assertThat(cluster.scheduler.runUntil(() -> granted[0] != null, 1_000)).isTrue();
     return granted[0];
   }

@@ -81,20 +81,19 @@ class RaftChannelTest {
   }
 
   private void send(ApiMessage request) {
-    shard.execute(
-        () -> {
-          var unused =
-              channel
-                  .send(
-                      new RaftRequest.Outbound(
-                          channel.newCorrelationId(),
-                          request,
-                          new Node(2, "far", QuorumMember.PORT),
-                          0))
-                  .whenComplete(
-                      (answer, failure) -> heard.add(ApiKeys.forId(answer.data().apiKey()).name()));
-          outbox.release(failure -> {});
-        });
+    shard.execute(() -> {
+      var _ =
+          channel
+              .send(
+                  new RaftRequest.Outbound(
+                      channel.newCorrelationId(),
+                      request,
+                      new Node(2, "far", QuorumMember.PORT),
+                      0))
+              .whenComplete(
+                  (answer, failure) -> heard.add(ApiKeys.forId(answer.data().apiKey()).name()));
+      outbox.release(failure -> {});
+    });
   }
 
   @Test
@@ -112,13 +111,12 @@ class RaftChannelTest {
   void nothingIsSentBeforeTheOutboxIsReleased() {
     network.listen(
         far.newShard("control"), QuorumMember.PORT, "CONTROLLER", connection -> new Server());
-    shard.execute(
-        () -> {
-          var unused =
-              channel.send(
-                  new RaftRequest.Outbound(
-                      1, new VoteRequestData(), new Node(2, "far", QuorumMember.PORT), 0));
-        });
+    shard.execute(() -> {
+      var _ =
+          channel.send(
+              new RaftRequest.Outbound(
+                  1, new VoteRequestData(), new Node(2, "far", QuorumMember.PORT), 0));
+    });
     scheduler.runForMs(1_000);
     assertThat(network.openEnds()).isZero();
   }

@@ -81,7 +81,7 @@ class RaftLogStoreTest {
     while (offset < log.endOffset().offset()) {
       MemoryRecords read =
           (MemoryRecords) log.read(offset, Isolation.UNCOMMITTED, Integer.MAX_VALUE).records;
-      var unused =
+      var _ =
           MetadataBatches.decode(
               "log",
               read.buffer(),
@@ -452,10 +452,9 @@ class RaftLogStoreTest {
     assertThat(
             new ElectionStateStore(dir(), 1, id -> true, new SyncTimer(new VirtualClock(0)))
                 .readElectionState())
-        .hasValueSatisfying(
-            state -> {
-              assertThat(state.epoch()).isEqualTo(1);
-              assertThat(state.leaderId()).isEqualTo(1);
-            });
+        .hasValueSatisfying(state -> {
+          assertThat(state.epoch()).isEqualTo(1);
+          assertThat(state.leaderId()).isEqualTo(1);
+        });
   }
 }

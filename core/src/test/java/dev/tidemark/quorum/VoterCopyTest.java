@@ -65,11 +65,10 @@ class VoterCopyTest {
 
   private void start(QuorumMember member) {
     member.start();
-    member.run(
-        () -> {
-          member.log().onFatalError(reason -> exits.add(member.host()));
-          member.log().checkForCopy();
-        });
+    member.run(() -> {
+      member.log().onFatalError(reason -> exits.add(member.host()));
+      member.log().checkForCopy();
+    });
   }
 
   private boolean storesTheCopy() {

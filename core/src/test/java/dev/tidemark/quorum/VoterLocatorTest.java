@@ -125,17 +125,16 @@ class VoterLocatorTest {
   }
 
   private void sendToStoredAddress(RaftChannel channel, int id) {
-    shard.execute(
-        () -> {
-          var unused =
-              channel.send(
-                  new RaftRequest.Outbound(
-                      channel.newCorrelationId(),
-                      new EndQuorumEpochRequestData(),
-                      new Node(id, STORED.host(), STORED.port()),
-                      0));
-          outbox.release(failure -> {});
-        });
+    shard.execute(() -> {
+      var _ =
+          channel.send(
+              new RaftRequest.Outbound(
+                  channel.newCorrelationId(),
+                  new EndQuorumEpochRequestData(),
+                  new Node(id, STORED.host(), STORED.port()),
+                  0));
+      outbox.release(failure -> {});
+    });
     scheduler.runForMs(100);
   }
 

@@ -474,11 +474,10 @@ class PartitionFollowerTest {
     long[] heard = {-1};
     cluster
         .follower(2)
-        .addListener(
-            moved -> {
-              heard[0] = moved.highWatermark();
-              return true;
-            });
+        .addListener(moved -> {
+          heard[0] = moved.highWatermark();
+          return true;
+        });
     cluster.produce(1, LEADER, "b");
     cluster.fetch(2);
     assertThat(heard[0]).isEqualTo(-1);

@@ -175,11 +175,10 @@ class PartitionLeaderTest {
   void aListenerIsNotifiedUntilItIsDone() throws Exception {
     PartitionLeader leader = leader(LogConfig.defaults());
     List<Long> heard = new ArrayList<>();
-    leader.addListener(
-        moved -> {
-          heard.add(moved.highWatermark());
-          return heard.size() < 2;
-        });
+    leader.addListener(moved -> {
+      heard.add(moved.highWatermark());
+      return heard.size() < 2;
+    });
     produce(leader, "a");
     produce(leader, "b");
     produce(leader, "c");

@@ -163,12 +163,10 @@ class ReplicatedLeaderTest {
   void aCoordinatorWriteIsCommittedAndRejectedLikeAcksAll() throws Exception {
     ReplicaCluster cluster = new ReplicaCluster(2, 2).start();
     cluster.fence(2);
-    assertThatThrownBy(
-            () ->
-                cluster
-                    .leader(1)
-                    .append(
-                        Batches.plain(cluster.clock.wallMs(), "commit"), AppendOrigin.COORDINATOR))
+    assertThatThrownBy(() ->
+            cluster
+                .leader(1)
+                .append(Batches.plain(cluster.clock.wallMs(), "commit"), AppendOrigin.COORDINATOR))
         .isInstanceOfSatisfying(
             AppendRejectedException.class,
             refused -> assertThat(refused.error()).isEqualTo(Errors.NOT_ENOUGH_REPLICAS));
@@ -280,11 +278,10 @@ class ReplicatedLeaderTest {
     List<Boolean> ended = new ArrayList<>();
     cluster
         .leader(1)
-        .addListener(
-            moved -> {
-              ended.add(moved.isStopped());
-              return false;
-            });
+        .addListener(moved -> {
+          ended.add(moved.isStopped());
+          return false;
+        });
     PartitionLeader before = cluster.leader(1);
     cluster.elect(2);
     assertThat(waits.result()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);

@@ -20,17 +20,16 @@ class IndexCacheTest {
     Set<Integer> served = new HashSet<>();
 
     for (int fetch = 0; fetch < 120; fetch++) {
-      shard.execute(
-          () -> {
-            for (int key = 0; key < 6; key++) {
-              int value = key;
-              try {
-                served.add(cache.entry(key, entry -> false, reply -> reply.succeed(value)).get());
-              } catch (HistoryException e) {
-                assertThat(e).hasMessageContaining("Too much history");
-              }
-            }
-          });
+      shard.execute(() -> {
+        for (int key = 0; key < 6; key++) {
+          int value = key;
+          try {
+            served.add(cache.entry(key, entry -> false, reply -> reply.succeed(value)).get());
+          } catch (HistoryException e) {
+            assertThat(e).hasMessageContaining("Too much history");
+          }
+        }
+      });
       scheduler.runForMs(500);
       if (fetch == 0) {
         assertThat(served).hasSize(3);

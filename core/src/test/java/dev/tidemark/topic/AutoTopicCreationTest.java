@@ -23,14 +23,13 @@ class AutoTopicCreationTest {
             WaitLimit.NONE);
 
     assertThatIllegalStateException()
-        .isThrownBy(
-            () ->
-                creation.create(
-                    List.of("a"),
-                    name -> {
-                      throw new IllegalStateException("a bug");
-                    },
-                    () -> {}));
+        .isThrownBy(() ->
+            creation.create(
+                List.of("a"),
+                name -> {
+                  throw new IllegalStateException("a bug");
+                },
+                () -> {}));
     creation.create(List.of("a"), () -> {});
 
     assertThat(requested).containsExactly("a");

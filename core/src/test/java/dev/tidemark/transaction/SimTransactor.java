@@ -213,11 +213,10 @@ final class SimTransactor {
                 .setName(topic)
                 .setPartitions(
                     IntStream.range(0, partitions)
-                        .mapToObj(
-                            i ->
-                                new TxnOffsetCommitRequestPartition()
-                                    .setPartitionIndex(i)
-                                    .setCommittedOffset(offset))
+                        .mapToObj(i ->
+                            new TxnOffsetCommitRequestPartition()
+                                .setPartitionIndex(i)
+                                .setCommittedOffset(offset))
                         .toList()));
     var response = (TxnOffsetCommitResponseData) call(data, version2 ? 5 : 4);
     return Errors.forCode(response.topics().get(0).partitions().get(0).errorCode());

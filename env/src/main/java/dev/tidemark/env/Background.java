@@ -38,13 +38,12 @@ public interface Background {
             hasStarted.set(true);
             return work.run();
           },
-          reply.via(
-              callback -> {
-                if (!hasStarted.get()) {
-                  release.run();
-                }
-                callback.run();
-              }));
+          reply.via(callback -> {
+            if (!hasStarted.get()) {
+              release.run();
+            }
+            callback.run();
+          }));
     } catch (RuntimeException e) {
       if (!hasStarted.get()) {
         release.run();

@@ -31,11 +31,10 @@ public interface Reply<T> {
   static <T> Reply<T> of(
       Consumer<T> onSuccess, Consumer<Throwable> onFailure, Runnable afterEither) {
     return of(onSuccess, onFailure)
-        .via(
-            callback -> {
-              callback.run();
-              afterEither.run();
-            });
+        .via(callback -> {
+          callback.run();
+          afterEither.run();
+        });
   }
 
   /** A reply that does nothing on success. */

@@ -28,9 +28,9 @@ final class FencedLedger implements AutoCloseable {
     try (var fence =
             database.prepareStatement(
                 """
-            UPDATE fence SET topic_id = ?1, leader_epoch = ?2, log_offset = ?3
-            WHERE (topic_id IS NULL OR topic_id = ?1) AND (leader_epoch, log_offset) <= (?2, ?3)
-            """);
+                UPDATE fence SET topic_id = ?1, leader_epoch = ?2, log_offset = ?3
+                WHERE (topic_id IS NULL OR topic_id = ?1) AND (leader_epoch, log_offset) <= (?2, ?3)
+                """);
         var insert = database.prepareStatement("INSERT INTO ledger (entry) VALUES (?)")) {
       fence.setString(1, token.topicId().toString());
       fence.setInt(2, token.leaderEpoch());

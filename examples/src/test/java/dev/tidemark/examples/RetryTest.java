@@ -18,7 +18,7 @@ class RetryTest {
       String idempotent, int copies, TidemarkCluster cluster, @Bootstrap String servers)
       throws Exception {
     try (var producer = Clients.producer(servers, "enable.idempotence", idempotent)) {
-      var unused = cluster.requests("PRODUCE").dropNextAnswers(1);
+      var _ = cluster.requests("PRODUCE").dropNextAnswers(1);
       producer.send(new ProducerRecord<>("orders", "once?")).get();
     }
     assertEquals(copies, cluster.state("orders", 0).replica(1).logEndOffset());

@@ -60,7 +60,7 @@ final class Samples implements Supplier<List<Object>> {
     Runnable drops = this::count;
     drops.run();
     Greeting greeting = () -> "you";
-    Comparator<String> byLength = Comparator.comparing(String::length);
+    Comparator<String> byLength = Comparator.comparingInt(String::length);
     seen.add(counted);
     seen.add(captures.get());
     seen.add(another.get());

@@ -58,10 +58,10 @@ class RecordCodecTest {
         TestNode.body(
             "AVRO",
             """
-        {'type':'record','name':'Payment','fields':[
-          {'name':'a','type':['null',{'type':'bytes','logicalType':'decimal','precision':4,'scale':2}]},
-          {'name':'b','default':'01','type':{'type':'fixed','name':'F','size':2,'logicalType':'decimal','precision':4}}]}
-        """));
+            {'type':'record','name':'Payment','fields':[
+              {'name':'a','type':['null',{'type':'bytes','logicalType':'decimal','precision':4,'scale':2}]},
+              {'name':'b','default':'01','type':{'type':'fixed','name':'F','size':2,'logicalType':'decimal','precision':4}}]}
+            """));
     byte[] bytes = hex("00 00000001 02 04 07cf ffff");
 
     assertThat(encode(null, "{'a':'19.99','b':-1}")).isEqualTo(bytes);

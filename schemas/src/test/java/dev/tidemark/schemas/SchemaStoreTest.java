@@ -38,16 +38,15 @@ class SchemaStoreTest {
     List<Callable<Void>> writers = new ArrayList<>();
     for (int i = 0; i < 6; i++) {
       int writer = i;
-      writers.add(
-          () -> {
-            for (int number = writer; number < 60; number += 1 + writer % 3) {
-              int id = nodes.get(writer % 3).register("s" + number % 5, schema(number));
-              assertThat(schemasById.putIfAbsent(id, number)).isIn(null, number);
-              assertThat(nodes.get((writer + 1) % 3).call("GET /schemas/ids/" + id).get("schema"))
-                  .isEqualTo(schema(number).get("schema"));
-            }
-            return null;
-          });
+      writers.add(() -> {
+        for (int number = writer; number < 60; number += 1 + writer % 3) {
+          int id = nodes.get(writer % 3).register("s" + number % 5, schema(number));
+          assertThat(schemasById.putIfAbsent(id, number)).isIn(null, number);
+          assertThat(nodes.get((writer + 1) % 3).call("GET /schemas/ids/" + id).get("schema"))
+              .isEqualTo(schema(number).get("schema"));
+        }
+        return null;
+      });
     }
     ExecutorService threads = Executors.newCachedThreadPool();
     try {

@@ -41,10 +41,9 @@ public record TestNode(RegistryApi api, Access access, long timeoutMs) {
   public static String record(String... fields) {
     return Arrays.stream(fields)
         .map(field -> field.split(":"))
-        .map(
-            part ->
-                "{'name':'%s','type':'%s'%s}"
-                    .formatted(part[0], part[1], part.length > 2 ? ",'default':" + part[2] : ""))
+        .map(part ->
+            "{'name':'%s','type':'%s'%s}"
+                .formatted(part[0], part[1], part.length > 2 ? ",'default':" + part[2] : ""))
         .collect(Collectors.joining(",", "{'type':'record','name':'Parcel','fields':[", "]}"));
   }
 

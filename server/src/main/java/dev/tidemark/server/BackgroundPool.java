@@ -125,13 +125,12 @@ public final class BackgroundPool {
       notifyAll();
       all = new ArrayList<>(threads);
       awaitThreadsExit();
-      threads.forEach(
-          thread ->
-              LOG.error(
-                  "{} has been running '{}' for more than {} ms; its disk may be hung. Shutdown continues without it",
-                  thread.getName(),
-                  runningQueues.get(thread),
-                  maxStopMs));
+      threads.forEach(thread ->
+          LOG.error(
+              "{} has been running '{}' for more than {} ms; its disk may be hung. Shutdown continues without it",
+              thread.getName(),
+              runningQueues.get(thread),
+              maxStopMs));
       all.removeAll(threads);
     }
     for (Thread thread : all) {

@@ -73,11 +73,10 @@ public final class NodeAddresses {
     boolean keepsPort = port == 0 || port != config.allListeners().controllers().get(0).port();
     return Optional.ofNullable(voters.get(config.nodeId()))
         .filter(own -> isMeantForPeers(own.host(), voters.values()))
-        .map(
-            own ->
-                new Advertised(
-                    configured.withHost(own.host()).withPort(keepsPort ? port : own.port()),
-                    "from " + SupportedConfigs.CONTROLLER_QUORUM_VOTERS.name()));
+        .map(own ->
+            new Advertised(
+                configured.withHost(own.host()).withPort(keepsPort ? port : own.port()),
+                "from " + SupportedConfigs.CONTROLLER_QUORUM_VOTERS.name()));
   }
 
   /**
@@ -199,11 +198,10 @@ public final class NodeAddresses {
         .ifPresent(listener -> warnings.add(loopbackWarning(listener.host())));
     controller()
         .filter(own -> of(own.name()).source().equals(HOST_NAME) && config.cluster().listsPeers())
-        .ifPresent(
-            own ->
-                warnings.add(
-                    "No config names this node, so the controllers will know it by this machine's name, %s. If that can change, as in a container, add %s to advertised.listeners, with a HOST that stays."
-                        .formatted(own.host(), own.withHost("HOST"))));
+        .ifPresent(own ->
+            warnings.add(
+                "No config names this node, so the controllers will know it by this machine's name, %s. If that can change, as in a container, add %s to advertised.listeners, with a HOST that stays."
+                    .formatted(own.host(), own.withHost("HOST"))));
     return warnings;
   }
 

@@ -38,12 +38,11 @@ class ClientLincheckTest {
   void aSessionKeepsTheTokensOfConcurrentWrites() {
     Token first = new Token(TOPIC_ID, 0, 5, 0);
     Token second = new Token(TOPIC_ID, 0, 3, 1);
-    explore(
-        () -> {
-          Session session = new Session(null);
-          inParallel(() -> session.observe("tides", first), () -> session.observe("tides", second));
-          assertEquals(2, session.tokens(PARTITION).size());
-        });
+    explore(() -> {
+      Session session = new Session(null);
+      inParallel(() -> session.observe("tides", first), () -> session.observe("tides", second));
+      assertEquals(2, session.tokens(PARTITION).size());
+    });
   }
 
   @Test
@@ -58,40 +57,38 @@ class ClientLincheckTest {
                 (proxy, method, arguments) -> {
                   throw unavailable;
                 });
-    explore(
-        () -> {
-          ReadPoints points = new ReadPoints(admin, new TopicCache(admin), false);
-          var resolver = new TokenResolver(PARTITION, config, points, null, Runnable::run);
-          var first =
-              new TokenResolver.Acknowledged(
-                  "a", 0, POINT, config.deadline(), new CompletableFuture<>());
-          var second =
-              new TokenResolver.Acknowledged(
-                  "b", 1, POINT, config.deadline(), new CompletableFuture<>());
-          inParallel(() -> resolver.add(first), () -> resolver.add(second));
-          assertTrue(first.token().isDone() && second.token().isDone());
-        });
+    explore(() -> {
+      ReadPoints points = new ReadPoints(admin, new TopicCache(admin), false);
+      var resolver = new TokenResolver(PARTITION, config, points, null, Runnable::run);
+      var first =
+          new TokenResolver.Acknowledged(
+              "a", 0, POINT, config.deadline(), new CompletableFuture<>());
+      var second =
+          new TokenResolver.Acknowledged(
+              "b", 1, POINT, config.deadline(), new CompletableFuture<>());
+      inParallel(() -> resolver.add(first), () -> resolver.add(second));
+      assertTrue(first.token().isDone() && second.token().isDone());
+    });
   }
 
   @Test
   void aCursorThatIsReturnedDuringTheCloseIsClosedOnce() {
     Cursor.Key key = Cursor.Key.of(PARTITION, POINT, ClientConfig.Route.LEADER);
-    explore(
-        () -> {
-          AtomicInteger open = new AtomicInteger();
-          CursorPool pool = new CursorPool(any -> new Cursor(key, new CountedConsumer(open)));
-          Interleavings.Action read =
-              () -> {
-                try {
-                  pool.with(key, cursor -> null);
-                } catch (IllegalStateException e) {
-                  assertEquals("The client is closed.", e.getMessage());
-                }
-              };
-          read.run();
-          inParallel(read, pool::close);
-          assertEquals(0, open.get());
-        });
+    explore(() -> {
+      AtomicInteger open = new AtomicInteger();
+      CursorPool pool = new CursorPool(any -> new Cursor(key, new CountedConsumer(open)));
+      Interleavings.Action read =
+          () -> {
+            try {
+              pool.with(key, cursor -> null);
+            } catch (IllegalStateException e) {
+              assertEquals("The client is closed.", e.getMessage());
+            }
+          };
+      read.run();
+      inParallel(read, pool::close);
+      assertEquals(0, open.get());
+    });
   }
 
   @Test
@@ -102,25 +99,22 @@ class ClientLincheckTest {
         new PartitionReader.Served(
             new Page(records, 1, 1, last),
             new ReadResult(records, 1, 1, last, Optional.empty(), false));
-    explore(
-        () -> {
-          AtomicInteger loads = new AtomicInteger();
-          PartitionTable table =
-              new PartitionTable(
-                  PARTITION,
-                  read -> {
-                    loads.incrementAndGet();
-                    return served;
-                  },
-                  Duration.ofDays(1));
-          Deadline deadline = Deadline.after(Duration.ofDays(1));
-          Interleavings.Action get =
-              () ->
-                  assertTrue(
-                      table.get(new byte[1], List.of(), POINT, deadline).value().isPresent());
-          inParallel(get, get);
-          assertEquals(1, loads.get());
-        });
+    explore(() -> {
+      AtomicInteger loads = new AtomicInteger();
+      PartitionTable table =
+          new PartitionTable(
+              PARTITION,
+              read -> {
+                loads.incrementAndGet();
+                return served;
+              },
+              Duration.ofDays(1));
+      Deadline deadline = Deadline.after(Duration.ofDays(1));
+      Interleavings.Action get =
+          () -> assertTrue(table.get(new byte[1], List.of(), POINT, deadline).value().isPresent());
+      inParallel(get, get);
+      assertEquals(1, loads.get());
+    });
   }
 
   private static final class CountedConsumer extends MockConsumer<byte[], byte[]>

@@ -35,108 +35,103 @@ class LogFilesLincheckTest {
 
   @Test
   void bothCallersOfASyncSeeItsFailure() {
-    explore(
-        () -> {
-          AtomicBoolean hasFailed = new AtomicBoolean();
-          LogFlush.TruncationStep failsOnce =
-              () -> {
-                if (!hasFailed.getAndSet(true)) {
-                  throw new IOException("Input/output error");
-                }
-              };
-          var flush =
-              new LogFlush(
-                  null,
-                  failsOnce,
-                  JournaledAppends.MarkChange.NONE,
-                  0,
-                  0,
-                  List.of(),
-                  List.of(),
-                  null,
-                  List.of(),
-                  false);
-          Interleavings.Action sync = () -> assertThrows(IOException.class, flush::syncFiles);
-          inParallel(sync, sync);
-        });
+    explore(() -> {
+      AtomicBoolean hasFailed = new AtomicBoolean();
+      LogFlush.TruncationStep failsOnce =
+          () -> {
+            if (!hasFailed.getAndSet(true)) {
+              throw new IOException("Input/output error");
+            }
+          };
+      var flush =
+          new LogFlush(
+              null,
+              failsOnce,
+              JournaledAppends.MarkChange.NONE,
+              0,
+              0,
+              List.of(),
+              List.of(),
+              null,
+              List.of(),
+              false);
+      Interleavings.Action sync = () -> assertThrows(IOException.class, flush::syncFiles);
+      inParallel(sync, sync);
+    });
   }
 
   @Test
   @Tag("nightly")
   void aWriteThatOvertakesTheCreationOfItsDirectoryFindsItCreatedOnce() {
 
-    explore(
-        () -> {
-          AtomicInteger creations = new AtomicInteger();
-          Directory folder = new VirtualDisk(1).root().directory(ID.dirName());
-          var directory = new NewLogDirectory(ID, folder, creations::incrementAndGet);
-          inParallel(directory::create, () -> assertEquals(2, directory.list().size()));
-          assertEquals(1, creations.get());
-        });
+    explore(() -> {
+      AtomicInteger creations = new AtomicInteger();
+      Directory folder = new VirtualDisk(1).root().directory(ID.dirName());
+      var directory = new NewLogDirectory(ID, folder, creations::incrementAndGet);
+      inParallel(directory::create, () -> assertEquals(2, directory.list().size()));
+      assertEquals(1, creations.get());
+    });
   }
 
   @Test
   void deferredRenamesRunOnceAndInOrderBeforeAnyCallerSeesTheDirectory() {
-    explore(
-        () -> {
-          StringBuilder ran = new StringBuilder();
-          var directory = new DeferredRenames(null);
-          directory.defer(List.of("a"), dir -> ran.append('a'));
-          inParallel(
-              directory::finish,
-              () -> {
-                directory.defer(List.of("b"), dir -> ran.append('b'));
-                directory.readyFor("b");
-                assertEquals("ab", ran.toString());
-              });
-          assertEquals("ab", ran.toString());
-        });
+    explore(() -> {
+      StringBuilder ran = new StringBuilder();
+      var directory = new DeferredRenames(null);
+      directory.defer(List.of("a"), dir -> ran.append('a'));
+      inParallel(
+          directory::finish,
+          () -> {
+            directory.defer(List.of("b"), dir -> ran.append('b'));
+            directory.readyFor("b");
+            assertEquals("ab", ran.toString());
+          });
+      assertEquals("ab", ran.toString());
+    });
   }
 
   @Test
   @Tag("nightly")
   void aDiscardedRollWritesNoFileAfterwards() {
-    explore(
-        () -> {
-          Directory folder = new VirtualDisk(1).root().directory(ID.dirName());
-          folder.create();
-          PartitionLog log =
-              PartitionLog.open(
-                  ID, folder, LogConfig.defaults(), LogOpenOptions.unknown(), new VirtualClock(0));
-          SegmentRoll roll = new SegmentRoll(log.state(), 1);
-          List<String> whenDiscarded = new ArrayList<>();
-          inParallel(
-              () -> {
-                try {
-                  roll.writeFiles();
-                } catch (IOException e) {
-                  assertFalse(folder.exists(FileNames.of(1, FileNames.LOG)));
-                }
-              },
-              () -> {
-                roll.discard();
-                whenDiscarded.addAll(folder.list());
-              });
-          assertEquals(whenDiscarded, folder.list());
-        });
+    explore(() -> {
+      Directory folder = new VirtualDisk(1).root().directory(ID.dirName());
+      folder.create();
+      PartitionLog log =
+          PartitionLog.open(
+              ID, folder, LogConfig.defaults(), LogOpenOptions.unknown(), new VirtualClock(0));
+      SegmentRoll roll = new SegmentRoll(log.state(), 1);
+      List<String> whenDiscarded = new ArrayList<>();
+      inParallel(
+          () -> {
+            try {
+              roll.writeFiles();
+            } catch (IOException e) {
+              assertFalse(folder.exists(FileNames.of(1, FileNames.LOG)));
+            }
+          },
+          () -> {
+            roll.discard();
+            whenDiscarded.addAll(folder.list());
+          });
+      assertEquals(whenDiscarded, folder.list());
+    });
   }
 
   @Test
   @Tag("nightly")
   void concurrentCommitsOfAManifestLoseNoEdit() {
-    explore(
-        () -> {
-          Directory partition = new VirtualDisk(1).root();
-          LogEditor editor = new LogEditor(partition, () -> new LogEdit.Open(0, false, 0));
-          editor.startEmpty();
-          inParallel(
-              () -> editor.expectEnd(7),
-              () -> {
-                editor.apply(new LogEdit.SetStart(3));
-                editor.commit();
-              });
-          assertEquals(7, ManifestFile.read(partition).expectedEndOffset());
-          assertEquals(3, ManifestFile.read(partition).logStartOffset());
-        });
+    explore(() -> {
+      Directory partition = new VirtualDisk(1).root();
+      LogEditor editor = new LogEditor(partition, () -> new LogEdit.Open(0, false, 0));
+      editor.startEmpty();
+      inParallel(
+          () -> editor.expectEnd(7),
+          () -> {
+            editor.apply(new LogEdit.SetStart(3));
+            editor.commit();
+          });
+      assertEquals(7, ManifestFile.read(partition).expectedEndOffset());
+      assertEquals(3, ManifestFile.read(partition).logStartOffset());
+    });
   }
 }

@@ -16,17 +16,16 @@ import org.junit.jupiter.api.Test;
 class CleanerPermitLincheckTest {
   @Test
   void aReleaseBetweenTwoRequestsGivesThePermitToExactlyOne() {
-    explore(
-        () -> {
-          CleanerPermit permit = new CleanerPermit();
-          MailboxShard shard = new MailboxShard();
-          AtomicInteger holders = new AtomicInteger();
-          Interleavings.Action acquire =
-              () -> holders.addAndGet(permit.acquire(shard, holders::incrementAndGet) ? 1 : 0);
-          assertTrue(permit.acquire(shard, () -> {}));
-          inParallel(permit::release, acquire, acquire);
-          shard.runEvents();
-          assertEquals(1, holders.get());
-        });
+    explore(() -> {
+      CleanerPermit permit = new CleanerPermit();
+      MailboxShard shard = new MailboxShard();
+      AtomicInteger holders = new AtomicInteger();
+      Interleavings.Action acquire =
+          () -> holders.addAndGet(permit.acquire(shard, holders::incrementAndGet) ? 1 : 0);
+      assertTrue(permit.acquire(shard, () -> {}));
+      inParallel(permit::release, acquire, acquire);
+      shard.runEvents();
+      assertEquals(1, holders.get());
+    });
   }
 }

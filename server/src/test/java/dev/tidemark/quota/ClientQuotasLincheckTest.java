@@ -18,18 +18,17 @@ class ClientQuotasLincheckTest {
 
   @Test
   void shardsChargeOneBucketAndOnlyOneTakesATurn() {
-    explore(
-        () -> {
-          ClientQuotas first =
-              new ClientQuotas(() -> ClientQuotasImage.EMPTY, new VirtualClock(0), 1, 11);
-          ClientQuotas second = first.forShard(() -> ClientQuotasImage.EMPTY);
-          inParallel(() -> first.charge(QUOTA, 2_000), () -> second.charge(QUOTA, 3_000));
-          assertEquals(4_000, first.charge(QUOTA, 0));
+    explore(() -> {
+      ClientQuotas first =
+          new ClientQuotas(() -> ClientQuotasImage.EMPTY, new VirtualClock(0), 1, 11);
+      ClientQuotas second = first.forShard(() -> ClientQuotasImage.EMPTY);
+      inParallel(() -> first.charge(QUOTA, 2_000), () -> second.charge(QUOTA, 3_000));
+      assertEquals(4_000, first.charge(QUOTA, 0));
 
-          first.offerTurn(QUOTA);
-          boolean[] took = new boolean[2];
-          inParallel(() -> took[0] = first.takeTurn(QUOTA), () -> took[1] = second.takeTurn(QUOTA));
-          assertTrue(took[0] ^ took[1]);
-        });
+      first.offerTurn(QUOTA);
+      boolean[] took = new boolean[2];
+      inParallel(() -> took[0] = first.takeTurn(QUOTA), () -> took[1] = second.takeTurn(QUOTA));
+      assertTrue(took[0] ^ took[1]);
+    });
   }
 }

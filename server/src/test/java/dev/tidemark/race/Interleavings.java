@@ -50,14 +50,13 @@ public final class Interleavings {
       int index = i;
       Action action = actions[i];
       threads[i] =
-          new Thread(
-              () -> {
-                try {
-                  action.run();
-                } catch (Exception | AssertionError e) {
-                  failures[index] = e;
-                }
-              });
+          new Thread(() -> {
+            try {
+              action.run();
+            } catch (Exception | AssertionError e) {
+              failures[index] = e;
+            }
+          });
     }
     for (Thread thread : threads) {
       thread.start();

@@ -100,20 +100,18 @@ class SaslClusterTest {
     configs.put("sasl.mechanism.inter.broker.protocol", toBrokers);
     configs.put("sasl.mechanism.controller.protocol", toControllers);
     Map.of("b", toBrokers, "c", toControllers)
-        .forEach(
-            (listener, mechanism) -> {
-              String prefix =
-                  "listener.name.%s.%s.".formatted(listener, mechanism.toLowerCase(Locale.ROOT));
-              String jaas = SaslNode.jaas(mechanism, "alice", PASSWORD);
-              configs.put(
-                  prefix + "sasl.jaas.config",
-                  jaas.replace(";", " user_alice=\"" + PASSWORD + "\";"));
-              if (mechanism.equals("OAUTHBEARER")) {
-                configs.put(
-                    prefix + "sasl.login.callback.handler.class",
-                    OAuthBearerLoginCallbackHandler.class.getName());
-              }
-            });
+        .forEach((listener, mechanism) -> {
+          String prefix =
+              "listener.name.%s.%s.".formatted(listener, mechanism.toLowerCase(Locale.ROOT));
+          String jaas = SaslNode.jaas(mechanism, "alice", PASSWORD);
+          configs.put(
+              prefix + "sasl.jaas.config", jaas.replace(";", " user_alice=\"" + PASSWORD + "\";"));
+          if (mechanism.equals("OAUTHBEARER")) {
+            configs.put(
+                prefix + "sasl.login.callback.handler.class",
+                OAuthBearerLoginCallbackHandler.class.getName());
+          }
+        });
     return configs;
   }
 

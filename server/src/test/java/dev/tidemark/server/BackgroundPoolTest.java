@@ -19,7 +19,7 @@ class BackgroundPoolTest {
   /** Blocks like a thread that waits for a disk. */
   private void hang() {
     try {
-      boolean unused = diskAnswers.await(LONG_S, TimeUnit.SECONDS);
+      boolean _ = diskAnswers.await(LONG_S, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     }
@@ -92,7 +92,7 @@ class BackgroundPoolTest {
           "disk",
           () -> {
             try {
-              boolean unused = never.await(limitMs / 3, TimeUnit.MILLISECONDS); // a slow disk
+              boolean _ = never.await(limitMs / 3, TimeUnit.MILLISECONDS); // a slow disk
             } catch (InterruptedException e) {
               throw new AssertionError(e);
             }

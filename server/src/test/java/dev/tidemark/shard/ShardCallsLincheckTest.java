@@ -15,16 +15,14 @@ import org.junit.jupiter.api.Test;
 class ShardCallsLincheckTest {
   @Test
   void aGatherEndsOnceWithEveryShardsResult() {
-    explore(
-        () -> {
-          MailboxShard[] shards = {new MailboxShard(), new MailboxShard(), new MailboxShard()};
-          List<List<Integer>> results = new ArrayList<>();
-          new ShardCalls<>(List.of(shards), 0, index -> index)
-              .<Integer>gather(
-                  (index, done) -> done.accept(index), results::add, ShardCalls::rethrow);
-          inParallel(shards[0]::runEvents, shards[1]::runEvents, shards[2]::runEvents);
-          shards[0].runEvents();
-          assertEquals(List.of(List.of(0, 1, 2)), results);
-        });
+    explore(() -> {
+      MailboxShard[] shards = {new MailboxShard(), new MailboxShard(), new MailboxShard()};
+      List<List<Integer>> results = new ArrayList<>();
+      new ShardCalls<>(List.of(shards), 0, index -> index)
+          .<Integer>gather((index, done) -> done.accept(index), results::add, ShardCalls::rethrow);
+      inParallel(shards[0]::runEvents, shards[1]::runEvents, shards[2]::runEvents);
+      shards[0].runEvents();
+      assertEquals(List.of(List.of(0, 1, 2)), results);
+    });
   }
 }

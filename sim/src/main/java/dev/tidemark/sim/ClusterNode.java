@@ -327,14 +327,13 @@ public final class ClusterNode {
         config.cluster().isController() && !config.cluster().isStandalone();
     if (hasControllerListener) {
       network.bind(control, CONTROLLER_PORT);
-      started.whenControllerServes(
-          () ->
-              network.listen(
-                  control,
-                  CONTROLLER_PORT,
-                  "CONTROLLER",
-                  controllerProtocol(),
-                  started.controllerAcceptor()));
+      started.whenControllerServes(() ->
+          network.listen(
+              control,
+              CONTROLLER_PORT,
+              "CONTROLLER",
+              controllerProtocol(),
+              started.controllerAcceptor()));
     }
     started.start(
         config.cluster().isBroker() ? List.of(address("PLAINTEXT", PORT)) : List.of(),
@@ -360,15 +359,14 @@ public final class ClusterNode {
   private LinkDialers linkDialers(SimShard shard) {
     Dialer dialer = new VirtualDialer(shard);
     return (link, reply) ->
-        shard.execute(
-            () -> {
-              List<HostPort> addresses = linkFiles.get(link);
-              if (addresses == null) {
-                reply.fail(new IOException("There is no file " + link + ".properties."));
-              } else {
-                reply.succeed(new LinkDialers.Access(addresses, dialer));
-              }
-            });
+        shard.execute(() -> {
+          List<HostPort> addresses = linkFiles.get(link);
+          if (addresses == null) {
+            reply.fail(new IOException("There is no file " + link + ".properties."));
+          } else {
+            reply.succeed(new LinkDialers.Access(addresses, dialer));
+          }
+        });
   }
 
   private void attachObserver(NodeInsight nodeInsight, List<SimShard> data, SimShard control) {
@@ -381,11 +379,10 @@ public final class ClusterNode {
           afterEvents.run();
         };
     data.forEach(shard -> shard.afterEach(afterData));
-    control.afterEach(
-        () -> {
-          observer.afterControl(this);
-          afterEvents.run();
-        });
+    control.afterEach(() -> {
+      observer.afterControl(this);
+      afterEvents.run();
+    });
   }
 
   /** Stalls or resumes the control shard, while the data shards keep running. */
@@ -460,7 +457,7 @@ public final class ClusterNode {
     lastFatalError = reason;
     kill();
     int endedIncarnation = incarnation;
-    var unused =
+    var _ =
         network
             .scheduler()
             .after(

@@ -72,7 +72,7 @@ final class ComparisonSetup {
 
   private void forgeLater(String topic) {
     long delayNs = (1 + randomness.nextInt(MAX_FORGERY_PAUSE_MS)) * 1_000_000L;
-    var unused =
+    var _ =
         cluster.scheduler.after(
             delayNs,
             "faults",
@@ -129,7 +129,7 @@ final class ComparisonSetup {
   void verify(Convergence end) {
     String topic = forgedTopic;
     if (topic != null) {
-      boolean unused =
+      boolean _ =
           end.await(
               () ->
                   "equal live records of %s: %s %s"
@@ -142,7 +142,7 @@ final class ComparisonSetup {
           ms += POLL_MS) {
         cluster.scheduler.runForMs(POLL_MS);
       }
-      boolean unused =
+      boolean _ =
           end.await(
               () -> Invariant.COPY_CONFIRMED.word() + " " + checks.survey().unconfirmedCopies(),
               () -> checks.survey().unconfirmedCopies().isEmpty());
@@ -155,9 +155,8 @@ final class ComparisonSetup {
     Map<String, List<Integer>> holders = new TreeMap<>();
     for (int id : nodes) {
       liveRecords(topic, id)
-          .forEach(
-              (key, record) ->
-                  holders.computeIfAbsent(key + "=" + record, any -> new ArrayList<>()).add(id));
+          .forEach((key, record) ->
+              holders.computeIfAbsent(key + "=" + record, any -> new ArrayList<>()).add(id));
     }
     holders.values().removeIf(ids -> ids.size() == nodes.size());
     return holders;

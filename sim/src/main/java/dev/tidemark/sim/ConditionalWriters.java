@@ -104,12 +104,11 @@ final class ConditionalWriters {
       new PowerCuts(cluster, TOPIC)
           .cutAndRejoin(randomness.chance(50) ? leaderId() : 1 + randomness.nextInt(NODES));
     }
-    sent.forEach(
-        (value, request) -> {
-          if (cutsPower ? errorOf(request) == Errors.NONE : await(request) == Errors.NONE) {
-            acknowledged.add(value);
-          }
-        });
+    sent.forEach((value, request) -> {
+      if (cutsPower ? errorOf(request) == Errors.NONE : await(request) == Errors.NONE) {
+        acknowledged.add(value);
+      }
+    });
   }
 
   private static String nameOf(ExpectedEnd end) {

@@ -118,7 +118,7 @@ final class Convergence {
     for (LogId id : replicas.offlineAndDiverged()) {
       replicas.requireUndecidable(id, checks.assigned(id.topic(), id.partition()).size());
       checks.expectUncleanElection(id);
-      var unused =
+      var _ =
           cluster.runbook.electUncleanly(cluster.brokers().get(0).id(), id.topic(), id.partition());
     }
   }
@@ -180,7 +180,7 @@ final class Convergence {
   void verifyFramesAreReleased() {
     long nowNs = cluster.scheduler.nowNs();
     HeldFrames held = cluster.network.heldFrames();
-    boolean unused =
+    boolean _ =
         await(
             () -> "the release of frames received on " + held.since(nowNs),
             () -> held.since(nowNs).isEmpty());
@@ -210,9 +210,9 @@ final class Convergence {
         StoredRecord.of(log).stream().filter(record -> record.offset() >= start).toList();
 
     if (isUnsafe) {
-      var unused = history.verifyUnsafe(records, checks.lost(topic, partition));
+      var _ = history.verifyUnsafe(records, checks.lost(topic, partition));
     } else {
-      var unused = history.verify(records, checks.lost(topic, partition));
+      var _ = history.verify(records, checks.lost(topic, partition));
     }
   }
 

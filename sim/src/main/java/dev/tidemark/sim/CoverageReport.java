@@ -31,14 +31,13 @@ public final class CoverageReport {
   void add(Simulation.Outcome outcome) {
     Set<Feature> features = outcome.coverage().features();
     total.add(outcome.coverage());
-    runsWithFeature.forEach(
-        (row, counts) -> {
-          if (row instanceof FaultKind kind
-              ? outcome.faults().containsKey(kind)
-              : row instanceof Feature feature && features.contains(feature)) {
-            features.forEach(other -> counts[column(other)]++);
-          }
-        });
+    runsWithFeature.forEach((row, counts) -> {
+      if (row instanceof FaultKind kind
+          ? outcome.faults().containsKey(kind)
+          : row instanceof Feature feature && features.contains(feature)) {
+        features.forEach(other -> counts[column(other)]++);
+      }
+    });
   }
 
   private static int column(Feature feature) {
@@ -58,17 +57,16 @@ public final class CoverageReport {
       header.append(COUNT_COLUMN.formatted(column(feature) + 1));
     }
     lines.add(header.toString());
-    runsWithFeature.forEach(
-        (row, counts) -> {
-          String name =
-              row instanceof Feature feature
-                  ? "%2d %s".formatted(column(feature) + 1, feature.word())
-                  : "   " + ((FaultKind) row).word();
-          StringBuilder line = new StringBuilder(NAME_COLUMN.formatted(name));
-          Arrays.stream(counts)
-              .forEach(count -> line.append(COUNT_COLUMN.formatted(count == 0 ? "." : count)));
-          lines.add(line.toString());
-        });
+    runsWithFeature.forEach((row, counts) -> {
+      String name =
+          row instanceof Feature feature
+              ? "%2d %s".formatted(column(feature) + 1, feature.word())
+              : "   " + ((FaultKind) row).word();
+      StringBuilder line = new StringBuilder(NAME_COLUMN.formatted(name));
+      Arrays.stream(counts)
+          .forEach(count -> line.append(COUNT_COLUMN.formatted(count == 0 ? "." : count)));
+      lines.add(line.toString());
+    });
     long met =
         Stream.of(FaultKind.values())
             .flatMapToInt(kind -> Arrays.stream(requireNonNull(runsWithFeature.get(kind))))

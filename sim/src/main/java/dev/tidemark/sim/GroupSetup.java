@@ -165,14 +165,13 @@ final class GroupSetup {
         new IncrementalAlterConfigsRequestData.AlterConfigsResource()
             .setResourceType(ConfigResource.Type.GROUP.id())
             .setResourceName(group.id());
-    configs.forEach(
-        (key, value) ->
-            resource
-                .configs()
-                .add(
-                    new IncrementalAlterConfigsRequestData.AlterableConfig()
-                        .setName(key)
-                        .setValue(value.toString())));
+    configs.forEach((key, value) ->
+        resource
+            .configs()
+            .add(
+                new IncrementalAlterConfigsRequestData.AlterableConfig()
+                    .setName(key)
+                    .setValue(value.toString())));
     var request = new IncrementalAlterConfigsRequestData();
     request.resources().add(resource);
     var result =
@@ -223,7 +222,7 @@ final class GroupSetup {
     }
     TaskHistory running = tasks;
     if (running != null) {
-      boolean unused =
+      boolean _ =
           end.await(
               () -> "a member for each task of the Streams group",
               () -> running.areAllRunning(partitions));

@@ -192,13 +192,12 @@ final class LinkSetup {
             syncs,
             checks);
     faults.start();
-    topics.forEach(
-        (site, name) -> {
-          if (name.equals(TransactionHistory.TOPIC) && randomness.chance(PERCENT_PROMOTED)) {
-            promoted = site;
-            after(randomness.nextInt(plan.seconds() * 1_000), () -> promote(site, name));
-          }
-        });
+    topics.forEach((site, name) -> {
+      if (name.equals(TransactionHistory.TOPIC) && randomness.chance(PERCENT_PROMOTED)) {
+        promoted = site;
+        after(randomness.nextInt(plan.seconds() * 1_000), () -> promote(site, name));
+      }
+    });
   }
 
   private void promote(LinkedSite site, String name) {
@@ -209,7 +208,7 @@ final class LinkSetup {
   }
 
   private void after(long delayMs, Runnable work) {
-    var unused = cluster.scheduler.after(delayMs * NS_PER_MS, "link", "operator", work);
+    var _ = cluster.scheduler.after(delayMs * NS_PER_MS, "link", "operator", work);
   }
 
   void quiesce() {
@@ -262,8 +261,7 @@ final class LinkSetup {
     checks.checkWholeLogs(false);
     OffsetPasses copy = requireNonNull(offsets);
     int passes = copy.passes();
-    boolean unused =
-        end.await(() -> "a copy of group offsets: " + copy, () -> copy.passes() > passes);
+    boolean _ = end.await(() -> "a copy of group offsets: " + copy, () -> copy.passes() > passes);
   }
 
   private boolean isComplete(LinkedSite mirror, int partition) {

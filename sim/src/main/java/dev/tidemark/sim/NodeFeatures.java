@@ -73,7 +73,7 @@ final class NodeFeatures {
   }
 
   private void draw(Feature feature, int percent) {
-    boolean unused = coverage.addIf(feature, randomness.fork(feature.name()).chance(percent));
+    boolean _ = coverage.addIf(feature, randomness.fork(feature.name()).chance(percent));
   }
 
   boolean has(Feature feature) {

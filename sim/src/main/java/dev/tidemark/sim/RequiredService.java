@@ -60,14 +60,13 @@ final class RequiredService {
     operations.forEach(one -> before.put(one, one.successes.getAsInt()));
     return () -> {
       List<String> missing = new ArrayList<>();
-      before.forEach(
-          (one, count) -> {
-            if (one.successes.getAsInt() == count
-                && !missing.contains(one.description)
-                && one.needs.get().stream().allMatch(needed -> isUsable(needed, suspects))) {
-              missing.add(one.description);
-            }
-          });
+      before.forEach((one, count) -> {
+        if (one.successes.getAsInt() == count
+            && !missing.contains(one.description)
+            && one.needs.get().stream().allMatch(needed -> isUsable(needed, suspects))) {
+          missing.add(one.description);
+        }
+      });
       readTopics.forEach(topic -> missing.addAll(pollReads(topic, suspects)));
       return missing;
     };

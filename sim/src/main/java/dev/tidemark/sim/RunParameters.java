@@ -125,7 +125,7 @@ record RunParameters(
       // Topics are created through node 1.
       if (node.id() != 1 && randomness.chance(PERCENT_LATE_TOPICS)) {
         node.delayMetadata(1 + randomness.nextInt(MAX_TOPIC_DELAY_MS));
-        var unused =
+        var _ =
             cluster.scheduler.after(
                 TOPIC_DELAY_LASTS_NS,
                 node.host(),

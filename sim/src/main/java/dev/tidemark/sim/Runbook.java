@@ -58,7 +58,7 @@ public final class Runbook {
   /** Sends the request of {@code tidemark verify} for one replica. */
   public void verify(ClusterNode node, CheckQuery query) {
     count(Remedy.VERIFY);
-    var unused =
+    var _ =
         cluster.send(
             node.id(),
             ClusterNode.PORT,
@@ -126,7 +126,7 @@ public final class Runbook {
       Runnable onDone) {
     boolean isStopping = node.insight() == process;
     if (isStopping && remainingMs > 0) {
-      var unused =
+      var _ =
           cluster.scheduler.after(
               POLL_INTERVAL_MS * NS_PER_MS,
               "runbook",

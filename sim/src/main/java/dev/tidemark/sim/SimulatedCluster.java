@@ -115,12 +115,11 @@ public final class SimulatedCluster {
 
   /** Shows {@code tap} the frames between this cluster's nodes, and between them and clients. */
   public void tap(Consumer<SentFrame> tap) {
-    network.tap(
-        frame -> {
-          if (isOwn(frame)) {
-            tap.accept(frame);
-          }
-        });
+    network.tap(frame -> {
+      if (isOwn(frame)) {
+        tap.accept(frame);
+      }
+    });
   }
 
   /** Closes a connection instead of sending a frame that {@link #tap} shows and that matches. */
@@ -306,27 +305,26 @@ public final class SimulatedCluster {
   private Sent send(
       PeerConnection peer, ApiKeys api, int version, ApiMessage request, Runnable onComplete) {
     Sent sent = new Sent();
-    client.execute(
-        () ->
-            peer.send(
-                api,
-                (short) version,
-                request,
-                CALL_MS,
-                new PeerConnection.ResponseHandler() {
-                  @Override
-                  public void onResponse(ApiMessage response) {
-                    sent.response = response;
-                    sent.completed = true;
-                    onComplete.run();
-                  }
+    client.execute(() ->
+        peer.send(
+            api,
+            (short) version,
+            request,
+            CALL_MS,
+            new PeerConnection.ResponseHandler() {
+              @Override
+              public void onResponse(ApiMessage response) {
+                sent.response = response;
+                sent.completed = true;
+                onComplete.run();
+              }
 
-                  @Override
-                  public void onFailed(PeerConnection.Failure failure) {
-                    sent.completed = true;
-                    onComplete.run();
-                  }
-                }));
+              @Override
+              public void onFailed(PeerConnection.Failure failure) {
+                sent.completed = true;
+                onComplete.run();
+              }
+            }));
     return sent;
   }
 

@@ -514,7 +514,7 @@ public final class Simulation {
     }
     if (cuts != null) {
       int before = cuts.wholeCuts();
-      boolean unused = end.await(() -> "a cut of all partitions", () -> cuts.wholeCuts() > before);
+      boolean _ = end.await(() -> "a cut of all partitions", () -> cuts.wholeCuts() > before);
       cuts.stop();
     }
     end.verifyProducers(topic -> expiresProducers() && !topic.equals(TOPIC));
@@ -655,7 +655,7 @@ public final class Simulation {
         one.checkWholeLogs(false);
       }
     }
-    Scheduler.Event unused =
+    Scheduler.Event _ =
         cluster.scheduler.after(
             COMPARE_MS * NS_PER_MS, "checks", "compare logs", this::compareLogsPeriodically);
   }

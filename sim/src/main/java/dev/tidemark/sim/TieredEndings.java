@@ -85,7 +85,7 @@ final class TieredEndings {
     cluster.awaitReady();
     cluster.scheduler.runForMs(TieredHistory.SETTLE_MS);
     if (!tiered.state().hasLeader()) {
-      SimulatedCluster.Sent unused = cluster.runbook.electUncleanly(4, tiered.name, 0);
+      SimulatedCluster.Sent _ = cluster.runbook.electUncleanly(4, tiered.name, 0);
     }
     run.awaitHealth();
     long end = checks.mark().endOffset();

@@ -171,7 +171,7 @@ final class TieredHistory {
     percentHangs = randomness.chance(70) ? 0 : 10;
     cluster.scheduler.runForMs(randomness.nextInt(1_500));
     var leftBehind = tiered.fetchRequest(twin.startOffset(), 1_000, true);
-    var unused =
+    var _ =
         cluster.send(
             tiered.leader(), ClusterNode.PORT, ApiKeys.FETCH, PartitionFetch.VERSION, leftBehind);
     cluster.scheduler.runForMs(randomness.nextInt(50));

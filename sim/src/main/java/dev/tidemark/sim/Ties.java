@@ -100,10 +100,9 @@ final class Ties {
   private long originals(List<PartitionReplica> side, List<PartitionReplica> other) {
     return side.stream()
         .map(replica -> replica.marks().copied())
-        .filter(
-            copied ->
-                copied.endOffset() <= forgedOffset
-                    || other.stream().anyMatch(one -> one.brokerId() == copied.sourceId()))
+        .filter(copied ->
+            copied.endOffset() <= forgedOffset
+                || other.stream().anyMatch(one -> one.brokerId() == copied.sourceId()))
         .count();
   }
 

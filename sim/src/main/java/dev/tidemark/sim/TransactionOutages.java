@@ -98,10 +98,9 @@ final class TransactionOutages {
     List<Boolean> stable = new ArrayList<>();
     for (ClusterNode node : cluster.all()) {
       requireNonNull(node.insight())
-          .forEachReplica(
-              one ->
-                  stable.add(
-                      one.log().lastStableOffset(one.highWatermark()) == one.log().logEndOffset()));
+          .forEachReplica(one ->
+              stable.add(
+                  one.log().lastStableOffset(one.highWatermark()) == one.log().logEndOffset()));
     }
     return !stable.contains(false);
   }
@@ -131,9 +130,8 @@ final class TransactionOutages {
     writers.stream()
         .flatMap(writer -> writer.completedKeys().stream())
         .filter(key -> !keys.contains(key))
-        .forEach(
-            key ->
-                cluster.violations.add(
-                    Invariant.LOST_TRANSACTION, key + " of a completed transaction is missing"));
+        .forEach(key ->
+            cluster.violations.add(
+                Invariant.LOST_TRANSACTION, key + " of a completed transaction is missing"));
   }
 }

@@ -126,11 +126,10 @@ public final class TransactionRequests {
             .setAcks((short) acks)
             .setTimeoutMs(PRODUCE_TIMEOUT_MS);
     var topicData = new TopicProduceData().setName(topic);
-    batches.forEach(
-        (partition, batch) ->
-            topicData
-                .partitionData()
-                .add(new PartitionProduceData().setIndex(partition).setRecords(batch)));
+    batches.forEach((partition, batch) ->
+        topicData
+            .partitionData()
+            .add(new PartitionProduceData().setIndex(partition).setRecords(batch)));
     data.topicData().add(topicData);
     return new Call(version2 ? 12 : 10, data);
   }
@@ -204,25 +203,35 @@ public final class TransactionRequests {
   }
 
   private static short errorCode(ApiMessage response) {
-    if (response instanceof ProduceResponseData data) {
-      return data.responses().iterator().next().partitionResponses().get(0).errorCode();
-    } else if (response instanceof AddPartitionsToTxnResponseData data) {
-      var topic = data.resultsByTopicV3AndBelow().iterator().next();
-      return topic.resultsByPartition().iterator().next().partitionErrorCode();
-    } else if (response instanceof TxnOffsetCommitResponseData data) {
-      return data.topics().get(0).partitions().get(0).errorCode();
-    } else if (response instanceof OffsetFetchResponseData data) {
-      var group = data.groups().get(0);
-      return group.errorCode() != 0
-          ? group.errorCode()
-          : group.topics().get(0).partitions().get(0).errorCode();
-    } else if (response instanceof AddOffsetsToTxnResponseData data) {
-      return data.errorCode();
-    } else if (response instanceof InitProducerIdResponseData data) {
-      return data.errorCode();
-    } else if (response instanceof FindCoordinatorResponseData data) {
-      return data.errorCode();
+    switch (response) {
+      case ProduceResponseData data -> {
+        return data.responses().iterator().next().partitionResponses().get(0).errorCode();
+      }
+      case AddPartitionsToTxnResponseData data -> {
+        var topic = data.resultsByTopicV3AndBelow().iterator().next();
+        return topic.resultsByPartition().iterator().next().partitionErrorCode();
+      }
+      case TxnOffsetCommitResponseData data -> {
+        return data.topics().get(0).partitions().get(0).errorCode();
+      }
+      case OffsetFetchResponseData data -> {
+        var group = data.groups().get(0);
+        return group.errorCode() != 0
+            ? group.errorCode()
+            : group.topics().get(0).partitions().get(0).errorCode();
+      }
+      case AddOffsetsToTxnResponseData data -> {
+        return data.errorCode();
+      }
+      case InitProducerIdResponseData data -> {
+        return data.errorCode();
+      }
+      case FindCoordinatorResponseData data -> {
+        return data.errorCode();
+      }
+      default -> {
+        return ((EndTxnResponseData) response).errorCode();
+      }
     }
-    return ((EndTxnResponseData) response).errorCode();
   }
 }

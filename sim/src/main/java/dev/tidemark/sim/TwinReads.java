@@ -99,9 +99,8 @@ record TwinReads(TwinTopic tiered, TwinTopic twin, SeededRandomness randomness) 
   private static List<Stored> recordsFrom(TwinTopic topic, long start) {
     List<Stored> records = new ArrayList<>();
     for (RecordBatch batch : topic.batches) {
-      batch.forEach(
-          one ->
-              records.add(new Stored(one.offset(), one.timestamp(), batch.partitionLeaderEpoch())));
+      batch.forEach(one ->
+          records.add(new Stored(one.offset(), one.timestamp(), batch.partitionLeaderEpoch())));
     }
     return records.subList((int) start, records.size());
   }

@@ -135,7 +135,7 @@ final class TwinTopic {
   }
 
   void admin(int version, ApiMessage request) {
-    ApiMessage unused = call(this::leader, version, request, AdminErrors::first, ApiMessage.class);
+    ApiMessage _ = call(this::leader, version, request, AdminErrors::first, ApiMessage.class);
   }
 
   void configure(Map<String, String> configs) {
@@ -144,7 +144,7 @@ final class TwinTopic {
 
   void write(Compression compression, SimpleRecord[] records) {
     var request = Requests.produce(name, 0, -1, MemoryRecords.withRecords(compression, records));
-    ApiMessage unused = call(this::leader, new TransactionRequests.Call(9, request));
+    ApiMessage _ = call(this::leader, new TransactionRequests.Call(9, request));
     readNewBatches();
   }
 
@@ -154,7 +154,7 @@ final class TwinTopic {
             Compression.NONE, IDEMPOTENT_ID, (short) 0, nextSequence, records);
     nextSequence += records.length;
     lastIdempotent = new TransactionRequests.Call(9, Requests.produce(name, 0, -1, batch));
-    ApiMessage unused = call(this::leader, lastIdempotent);
+    ApiMessage _ = call(this::leader, lastIdempotent);
     readNewBatches();
     idempotentEndOffset = endOffset();
   }
@@ -163,7 +163,7 @@ final class TwinTopic {
   void retryIdempotentWrite() {
     if (lastIdempotent != null) {
       long endOffset = endOffset();
-      ApiMessage unused = call(this::leader, lastIdempotent);
+      ApiMessage _ = call(this::leader, lastIdempotent);
       readNewBatches();
       StoryChecks.requireEqual("the end of " + name + " after a retry", endOffset(), endOffset);
     }
@@ -177,16 +177,16 @@ final class TwinTopic {
       producers.put(producer, requests);
     }
     if (open.add(producer)) {
-      ApiMessage unused = call(() -> coordinator(producer), requests.addPartition(0));
+      ApiMessage _ = call(() -> coordinator(producer), requests.addPartition(0));
     }
-    ApiMessage unused = call(this::leader, requests.produce(0, -1, requests.batch(0, records)));
+    ApiMessage _ = call(this::leader, requests.produce(0, -1, requests.batch(0, records)));
     readNewBatches();
   }
 
   /** Does nothing if the producer has no open transaction. */
   void endTransaction(int producer, boolean commits) {
     if (open.remove(producer)) {
-      ApiMessage unused =
+      ApiMessage _ =
           call(() -> coordinator(producer), requireNonNull(producers.get(producer)).end(commits));
       // Until the coordinator has completed it, a failover would write the marker again.
       cluster.scheduler.runForMs(5 * BACKOFF_MS);
@@ -285,10 +285,9 @@ final class TwinTopic {
       List<RecordResult> results = new ArrayList<>();
       ClusterNode node = cluster.node(leader());
       var read = new ContractRead(name, 0, offset, 1, -1, token, false, false, 2_000);
-      node.onDataShard(
-          () -> {
-            Runnable unused = node.records().read(read, results::add);
-          });
+      node.onDataShard(() -> {
+        Runnable _ = node.records().read(read, results::add);
+      });
       cluster.await("a read", () -> !results.isEmpty());
       RecordResult result = results.get(0);
       boolean isPending =

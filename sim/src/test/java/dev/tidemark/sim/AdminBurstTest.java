@@ -62,7 +62,7 @@ class AdminBurstTest {
     watched.runForMs(1_000);
     assertThat(attempts.get()).isBetween(20, 200);
 
-    var unused = msUntilDone(watched, burst);
+    var _ = msUntilDone(watched, burst);
     assertThat(errors(burst)).containsOnly(Errors.NONE);
   }
 
@@ -74,7 +74,7 @@ class AdminBurstTest {
 
     List<Sent> burst = burst(watched, watched.active().id(), 80, creation);
 
-    var unused = msUntilDone(watched, burst);
+    var _ = msUntilDone(watched, burst);
     assertThat(errors(burst)).filteredOn(Errors.NONE::equals).hasSize(20);
     assertThat(watched.image().topics().topicsById()).hasSize(21);
   }
@@ -121,12 +121,10 @@ class AdminBurstTest {
     watched.setSyncMs(watched.voters(), 5);
     return IntStream.range(0, count)
         .mapToObj(requests)
-        .map(
-            request -> {
-              ApiKeys api = ApiKeys.forId(request.apiKey());
-              return watched.cluster.send(
-                  broker, ClusterNode.PORT, api, api.latestVersion(), request);
-            })
+        .map(request -> {
+          ApiKeys api = ApiKeys.forId(request.apiKey());
+          return watched.cluster.send(broker, ClusterNode.PORT, api, api.latestVersion(), request);
+        })
         .toList();
   }
 

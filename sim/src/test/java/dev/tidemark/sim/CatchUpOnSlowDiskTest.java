@@ -34,11 +34,10 @@ class CatchUpOnSlowDiskTest {
     }
     cluster
         .faults(2)
-        .syncCost(
-            bytes -> {
-              largestSyncBytes = Math.max(largestSyncBytes, bytes);
-              cluster.cluster().scheduler.spend(bytes * MS_PER_STEP * 1_000_000 / STEP_BYTES);
-            });
+        .syncCost(bytes -> {
+          largestSyncBytes = Math.max(largestSyncBytes, bytes);
+          cluster.cluster().scheduler.spend(bytes * MS_PER_STEP * 1_000_000 / STEP_BYTES);
+        });
   }
 
   private long timeWriteMs(String topic) {

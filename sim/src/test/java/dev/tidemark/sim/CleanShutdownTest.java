@@ -41,7 +41,7 @@ class CleanShutdownTest {
     cluster.create(TOPIC, List.of(1), "internal.segment.bytes", "1024");
     assertThat(cluster.produceAll(1, TOPIC, "x".repeat(600))).isEqualTo(Errors.NONE);
     PartitionLog log = cluster.leader(1, TOPIC).log();
-    var unused = cluster.produce(1, TOPIC, 1, 5_000, "x".repeat(600));
+    var _ = cluster.produce(1, TOPIC, 1, 5_000, "x".repeat(600));
     cluster.await(log.rolls()::isRolling);
     cluster.await(cluster.delayNextAccess(1, TOPIC, 20_000));
 

@@ -171,20 +171,19 @@ final class ClusterDriver {
 
   /** Delays the next access, and fails it and all later ones. */
   void failAfterDelay(int id, String topic, long delayMs) {
-    var unused = delayNextAccess(id, topic, delayMs, true);
+    var _ = delayNextAccess(id, topic, delayMs, true);
   }
 
   private BooleanSupplier delayNextAccess(int id, String topic, long delayMs, boolean fails) {
     AtomicBoolean begun = new AtomicBoolean();
     broker(id)
         .machine()
-        .denyAccess(
-            path -> {
-              if (path.endsWith("/" + topic + "-0") && !begun.getAndSet(true)) {
-                cluster.scheduler.spend(delayMs * 1_000_000);
-              }
-              return fails && path.contains("/" + topic + "-0");
-            });
+        .denyAccess(path -> {
+          if (path.endsWith("/" + topic + "-0") && !begun.getAndSet(true)) {
+            cluster.scheduler.spend(delayMs * 1_000_000);
+          }
+          return fails && path.contains("/" + topic + "-0");
+        });
     return begun::get;
   }
 
@@ -192,13 +191,12 @@ final class ClusterDriver {
   void delayEachAccess(int id, String topic, long delayMs) {
     broker(id)
         .machine()
-        .denyAccess(
-            path -> {
-              if (path.contains("/" + topic + "-0")) {
-                cluster.scheduler.spend(delayMs * 1_000_000);
-              }
-              return false;
-            });
+        .denyAccess(path -> {
+          if (path.contains("/" + topic + "-0")) {
+            cluster.scheduler.spend(delayMs * 1_000_000);
+          }
+          return false;
+        });
   }
 
   /** Makes each sync on a broker's disk take this long per byte written. */
@@ -270,7 +268,7 @@ final class ClusterDriver {
   /** Starts moving a broker's replica of partition 0 to a log directory. */
   void move(int id, String topic, String logDir) {
     var request = AdminRequests.moveReplica(topic, 0, logDir);
-    var unused = send(id, ApiKeys.ALTER_REPLICA_LOG_DIRS, (short) 2, request, response -> response);
+    var _ = send(id, ApiKeys.ALTER_REPLICA_LOG_DIRS, (short) 2, request, response -> response);
   }
 
   /** Reassigns partition 0 to these replicas. */
@@ -410,19 +408,18 @@ final class ClusterDriver {
       ApiMessage request,
       Function<ApiMessage, Object> take) {
     Exchange exchange = new Exchange(take);
-    client.execute(
-        () ->
-            connections
-                .computeIfAbsent(
-                    broker,
-                    id ->
-                        new PeerConnection(
-                            new VirtualDialer(client),
-                            client.timers(),
-                            clientId,
-                            broker(id).host(),
-                            ClusterNode.PORT))
-                .send(api, version, request, LIMIT_MS, exchange));
+    client.execute(() ->
+        connections
+            .computeIfAbsent(
+                broker,
+                id ->
+                    new PeerConnection(
+                        new VirtualDialer(client),
+                        client.timers(),
+                        clientId,
+                        broker(id).host(),
+                        ClusterNode.PORT))
+            .send(api, version, request, LIMIT_MS, exchange));
     return exchange;
   }
 

@@ -85,7 +85,7 @@ class CopySpaceTest {
     var request = new DescribeLogDirsRequestData();
     PrivateField.WAITING_COPIES.putFlag(request);
     List<WaitingCopy> found = new ArrayList<>();
-    var unused =
+    var _ =
         cluster.send(
             3,
             ApiKeys.DESCRIBE_LOG_DIRS,

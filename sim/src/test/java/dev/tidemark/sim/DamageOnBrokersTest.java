@@ -71,7 +71,7 @@ class DamageOnBrokersTest {
     produce(stage, 1, "a");
     stage.stop(List.of(1));
     stage.start(List.of(2));
-    var unused = stage.operator().elect(2, true);
+    var _ = stage.operator().elect(2, true);
     stage.settle();
     stage.start(List.of(1));
     stage.awaitIsr(List.of(1, 2));

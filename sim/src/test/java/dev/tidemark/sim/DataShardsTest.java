@@ -176,9 +176,8 @@ class DataShardsTest {
   }
 
   private int leaderOf(String topic) {
-    cluster.await(
-        () ->
-            cluster.state(topic).hasLeader() && cluster.leads(cluster.state(topic).leader, topic));
+    cluster.await(() ->
+        cluster.state(topic).hasLeader() && cluster.leads(cluster.state(topic).leader, topic));
     return cluster.state(topic).leader;
   }
 

@@ -219,18 +219,17 @@ class DeletedKeysTest {
     put(1, "roll", "v");
     cluster.await(() -> log(3).compaction().loaded().mark().compactedBelow() == 4);
     DiskFaults disk = cluster.broker(3).machine().disk().faults();
-    disk.syncCost(
-        bytes -> {
-          if (bytes > LARGE_BYTES) { // the log is copied again while the cleaned segment syncs
-            disk.syncCost(later -> {});
-            follower().hold(FetchHold.HELD);
-            put(1, "deleted", null);
-            rollAndCompact(1);
-            rollAndCompact(1);
-            follower().hold(FetchHold.NONE);
-            cluster.await(() -> cluster.isr("t").size() == 3);
-          }
-        });
+    disk.syncCost(bytes -> {
+      if (bytes > LARGE_BYTES) { // the log is copied again while the cleaned segment syncs
+        disk.syncCost(later -> {});
+        follower().hold(FetchHold.HELD);
+        put(1, "deleted", null);
+        rollAndCompact(1);
+        rollAndCompact(1);
+        follower().hold(FetchHold.NONE);
+        cluster.await(() -> cluster.isr("t").size() == 3);
+      }
+    });
     cluster.runForMs(15_000);
     cluster.runForMs(15_000);
     assertThat(follower().marks().purgeMark().endOffset()).isEqualTo(6);
@@ -319,7 +318,7 @@ class DeletedKeysTest {
       LogRead read = log.read(next, 1 << 20, true, log.logEndOffset());
       for (Record record : MemoryRecords.readableRecords(read.copyAndRelease(1 << 20)).records()) {
         String key = UTF_8.decode(record.key()).toString();
-        boolean unused = record.hasValue() ? keys.add(key) : keys.remove(key);
+        boolean _ = record.hasValue() ? keys.add(key) : keys.remove(key);
       }
       next = read.nextOffset();
     }

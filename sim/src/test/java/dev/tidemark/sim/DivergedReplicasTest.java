@@ -207,7 +207,7 @@ class DivergedReplicasTest {
 
     for (int i = 0; i < 1_000; i++) {
       if (isWritten) {
-        var unused = cluster.produce(1, TOPIC, 1, 1_000, "value");
+        var _ = cluster.produce(1, TOPIC, 1, 1_000, "value");
       }
       cluster.runForMs(20);
     }
@@ -239,7 +239,7 @@ class DivergedReplicasTest {
     long uncleanElections = Probe.ELECTED_BY_LOG_COMPARISON.count();
     majority.forEach(broker -> cluster.broker(broker).start());
     for (int i = 0; i < 1_000; i++) {
-      var unused = cluster.produce(Math.max(1, cluster.state(TOPIC).leader), TOPIC, 1, 1_000, "v");
+      var _ = cluster.produce(Math.max(1, cluster.state(TOPIC).leader), TOPIC, 1, 1_000, "v");
       cluster.runForMs(30);
     }
 
@@ -325,7 +325,7 @@ class DivergedReplicasTest {
       var records = MemoryRecords.withRecords(Compression.NONE, record);
       var request = ClusterDriver.produceRequest(TOPIC, -1, 1_000, records);
       int leader = Math.max(1, cluster.state(TOPIC).leader);
-      var unused = cluster.send(leader, ApiKeys.PRODUCE, (short) 9, request, any -> Errors.NONE);
+      var _ = cluster.send(leader, ApiKeys.PRODUCE, (short) 9, request, any -> Errors.NONE);
       cluster.runForMs(25);
     }
 

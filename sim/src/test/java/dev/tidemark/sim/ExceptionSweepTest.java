@@ -72,10 +72,8 @@ class ExceptionSweepTest {
     leader.drawShards(() -> 2);
     leader.start();
     cluster.await(leader::isReady);
-    TOPICS.forEach(
-        topic ->
-            cluster.create(
-                topic, List.of(1, 2), "flush.messages", topic.equals("d") ? "1" : "1000"));
+    TOPICS.forEach(topic ->
+        cluster.create(topic, List.of(1, 2), "flush.messages", topic.equals("d") ? "1" : "1000"));
     cluster.produceAll(1, "a", "w");
     cluster.produceAll(1, "b", "w");
     ClusterNode controller = cluster.broker(3);

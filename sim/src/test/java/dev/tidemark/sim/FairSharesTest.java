@@ -302,9 +302,8 @@ class FairSharesTest extends ShareGroupFixture {
     ShareClient other = memberOf("other", "t");
     ShareClient greedy =
         new ShareClient(cluster, "greedy", "t")
-            .with(
-                request ->
-                    request.setGroupId("g" + groups.incrementAndGet()).setShareSessionEpoch(0));
+            .with(request ->
+                request.setGroupId("g" + groups.incrementAndGet()).setShareSessionEpoch(0));
 
     greedy.until(() -> greedy.fetch(1), List.of("SHARE_SESSION_LIMIT_REACHED")::equals);
 

@@ -43,7 +43,7 @@ class FencingOnBrokersTest {
   }
 
   static void produce(ReplicaStage stage, int broker, String value) {
-    var unused =
+    var _ =
         stage
             .client()
             .produce(
@@ -118,20 +118,17 @@ class FencingOnBrokersTest {
   void aLateFetchOverAnOldConnectionDoesNotAffectAnIdleFollower() throws IOException {
     ReplicaStage stage = new ReplicaStage(StagePlan.of(3, 2));
     List<ReceivedRequest> fetches = new ArrayList<>();
-    stage.cluster.network.tap(
-        frame -> {
-          if (frame.from().equals("n2")
-              && frame.to().equals("n1")
-              && frame.isRequest(ApiKeys.FETCH)) {
-            fetches.add(ReceivedRequest.parse(frame.payload()));
-          }
-        });
+    stage.cluster.network.tap(frame -> {
+      if (frame.from().equals("n2") && frame.to().equals("n1") && frame.isRequest(ApiKeys.FETCH)) {
+        fetches.add(ReceivedRequest.parse(frame.payload()));
+      }
+    });
     stage.cluster.network.resetBetween("n1", "n2");
     stage.await("a fetch that begins a session", () -> !fetches.isEmpty());
     produce(stage, 1, "a");
 
     ReceivedRequest old = fetches.get(0);
-    var unused =
+    var _ =
         stage.cluster.send(
             1, ClusterNode.PORT, ApiKeys.FETCH, old.header().apiVersion(), old.body().data());
     stage.cluster.scheduler.runForMs(2_000);

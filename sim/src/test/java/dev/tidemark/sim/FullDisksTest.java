@@ -95,28 +95,26 @@ class FullDisksTest {
   private String describe() {
     return brokers.stream()
         .map(id -> cluster.role(id, "t"))
-        .map(
-            one ->
-                one == null
-                    ? "offline"
-                    : "%s: start %d, HW %d, LEO %d, %s"
-                        .formatted(
-                            one instanceof PartitionFollower follower ? follower.step() : "leader",
-                            one.log().logStartOffset(),
-                            one.highWatermark(),
-                            one.log().logEndOffset(),
-                            one.log().failure()))
+        .map(one ->
+            one == null
+                ? "offline"
+                : "%s: start %d, HW %d, LEO %d, %s"
+                    .formatted(
+                        one instanceof PartitionFollower follower ? follower.step() : "leader",
+                        one.log().logStartOffset(),
+                        one.highWatermark(),
+                        one.log().logEndOffset(),
+                        one.log().failure()))
         .collect(Collectors.joining("\n", "ISR " + cluster.isr("t") + "\n", ""));
   }
 
   static Stream<Arguments> cases() {
     return Stream.of("0", "30", "000", "210", "930", "039", "303")
-        .flatMap(
-            disks ->
-                Stream.of(
-                    Arguments.of(disks, -1, ""),
-                    Arguments.of(disks, 1, ""),
-                    Arguments.of(disks, -1, "flush.messages=1")));
+        .flatMap(disks ->
+            Stream.of(
+                Arguments.of(disks, -1, ""),
+                Arguments.of(disks, 1, ""),
+                Arguments.of(disks, -1, "flush.messages=1")));
   }
 
   @ParameterizedTest
@@ -171,9 +169,8 @@ class FullDisksTest {
     cluster.runForMs(60_000);
 
     assertThat(brokers)
-        .allSatisfy(
-            id ->
-                assertThat(requireNonNull(cluster.role(id, "t")).log().logStartOffset()).isZero());
+        .allSatisfy(id ->
+            assertThat(requireNonNull(cluster.role(id, "t")).log().logStartOffset()).isZero());
   }
 
   @Test

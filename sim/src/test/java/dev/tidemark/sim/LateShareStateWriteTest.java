@@ -36,14 +36,13 @@ class LateShareStateWriteTest extends ShareGroupFixture {
     VirtualNetwork network = cluster.cluster().network;
     String leader = cluster.broker(LEADER).host();
     String coordinator = cluster.broker(COORDINATOR).host();
-    network.tap(
-        frame -> {
-          if (frame.from().equals(leader)
-              && frame.isRequest(ApiKeys.WRITE_SHARE_GROUP_STATE)
-              && ++writes <= 2) {
-            network.delayBetween(leader, coordinator, writes == 1 ? 3_500 : 20_000);
-          }
-        });
+    network.tap(frame -> {
+      if (frame.from().equals(leader)
+          && frame.isRequest(ApiKeys.WRITE_SHARE_GROUP_STATE)
+          && ++writes <= 2) {
+        network.delayBetween(leader, coordinator, writes == 1 ? 3_500 : 20_000);
+      }
+    });
   }
 
   @Test

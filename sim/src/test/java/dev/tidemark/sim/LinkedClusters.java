@@ -128,13 +128,12 @@ final class LinkedClusters {
 
   /** Waits until a broker leads in the controller's epoch, and returns its role. */
   static PartitionLeader awaitLeader(ClusterDriver cluster, String topic) {
-    cluster.await(
-        () -> {
-          PartitionRegistration state = cluster.state(topic);
-          return state.hasLeader()
-              && cluster.leads(state.leader, topic)
-              && cluster.role(state.leader, topic).leaderEpoch() == state.leaderEpoch;
-        });
+    cluster.await(() -> {
+      PartitionRegistration state = cluster.state(topic);
+      return state.hasLeader()
+          && cluster.leads(state.leader, topic)
+          && cluster.role(state.leader, topic).leaderEpoch() == state.leaderEpoch;
+    });
     return cluster.leader(cluster.state(topic).leader, topic);
   }
 
@@ -157,11 +156,10 @@ final class LinkedClusters {
 
   private boolean areEqual(String topic) {
     return Stream.of(source, mirror)
-            .flatMap(
-                cluster ->
-                    ALL.stream()
-                        .filter(id -> cluster.broker(id).isRunning())
-                        .map(id -> committedBytes(cluster, id, topic)))
+            .flatMap(cluster ->
+                ALL.stream()
+                    .filter(id -> cluster.broker(id).isRunning())
+                    .map(id -> committedBytes(cluster, id, topic)))
             .distinct()
             .count()
         == 1;
@@ -198,9 +196,8 @@ final class LinkedClusters {
   /** Blocks all traffic between the clusters until {@link ClusterDriver#heal}. */
   void cut() {
     for (int one : ALL) {
-      ALL.forEach(
-          other ->
-              source.cluster().network.cut(source.broker(one).host(), mirror.broker(other).host()));
+      ALL.forEach(other ->
+          source.cluster().network.cut(source.broker(one).host(), mirror.broker(other).host()));
     }
   }
 

@@ -105,11 +105,10 @@ class LostTailLifecycleTest {
     assertThat(kept.remaining()).isEqualTo((int) exact.bytes());
     assertThat(
             StoredRecords.of(kept.duplicate()).stream()
-                .map(
-                    record ->
-                        StandardCharsets.UTF_8
-                            .decode(Objects.requireNonNull(record.value()))
-                            .toString()))
+                .map(record ->
+                    StandardCharsets.UTF_8
+                        .decode(Objects.requireNonNull(record.value()))
+                        .toString()))
         .containsExactly("b", "c");
     LostTailField.Result end = read(cluster, 1, "read " + place + " " + exact.bytes());
     assertThat(end.succeeded()).isTrue();
@@ -187,19 +186,9 @@ class LostTailLifecycleTest {
     assertThat(list(cluster, 2)).extracting(LostTailEntry::ofBroker).containsExactly(1);
     cluster.broker(1).start();
     cluster.await(() -> cluster.isr("t").size() == 3);
-    cluster.await(
-        () ->
-            cluster
-                    .broker(2)
-                    .insight()
-                    .applied()
-                    .topics()
-                    .getTopic("t")
-                    .partitions()
-                    .get(0)
-                    .isr
-                    .length
-                == 3);
+    cluster.await(() ->
+        cluster.broker(2).insight().applied().topics().getTopic("t").partitions().get(0).isr.length
+            == 3);
     assertThat(list(cluster, 2)).isEmpty();
   }
 

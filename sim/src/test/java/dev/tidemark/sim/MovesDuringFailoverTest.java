@@ -103,7 +103,7 @@ public class MovesDuringFailoverTest {
       }
     }
     for (int i = randomness.nextInt(4); i >= 0; i--) {
-      var unused = driver.produce(leader, TOPIC, 1, 1_000, "uncommitted");
+      var _ = driver.produce(leader, TOPIC, 1, 1_000, "uncommitted");
     }
     driver.await(() -> BROKERS.stream().anyMatch(id -> id != leader && driver.leads(id, TOPIC)));
     driver.runForMs(2_000);

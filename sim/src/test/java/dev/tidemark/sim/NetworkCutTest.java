@@ -425,11 +425,9 @@ class NetworkCutTest {
       node.machine()
           .disk()
           .faults()
-          .syncCost(
-              bytes ->
-                  cluster.scheduler.spend(
-                      Math.max(0, Math.min(4_000, endMs - cluster.violations.nowMs()))
-                          * 1_000_000));
+          .syncCost(bytes ->
+              cluster.scheduler.spend(
+                  Math.max(0, Math.min(4_000, endMs - cluster.violations.nowMs())) * 1_000_000));
     }
     cluster.scheduler.runForMs(20_000);
 

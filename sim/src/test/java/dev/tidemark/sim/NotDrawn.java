@@ -75,10 +75,9 @@ final class NotDrawn {
   static List<String> outdated(Coverage coverage) {
     Set<String> used = used(coverage);
     return patterns()
-        .filter(
-            pattern ->
-                all().noneMatch(name -> name.matches(pattern))
-                    || used.stream().anyMatch(name -> name.matches(pattern)))
+        .filter(pattern ->
+            all().noneMatch(name -> name.matches(pattern))
+                || used.stream().anyMatch(name -> name.matches(pattern)))
         .toList();
   }
 

@@ -21,7 +21,7 @@ class ObservingTest {
     Scheduler scheduler = cluster.cluster().scheduler;
     List<Integer> created = new ArrayList<>();
     for (long ns = 0; ns < 50_000_000; ns += 5_000) {
-      var unused =
+      var _ =
           scheduler.after(
               ns,
               "test",

@@ -113,19 +113,18 @@ final class OldBroker implements Connection.Listener {
     frame.release();
     var encoded =
         ResponseEncoder.encode(header.apiKey(), version, header.correlationId(), response);
-    var unused = shard.timers().schedule(RESPONSE_MS, () -> connection.send(encoded));
+    var _ = shard.timers().schedule(RESPONSE_MS, () -> connection.send(encoded));
   }
 
   private ApiMessage versions() {
     var response = new ApiVersionsResponseData();
-    highestVersions.forEach(
-        (api, highest) ->
-            response
-                .apiKeys()
-                .add(
-                    new ApiVersionsResponseData.ApiVersion()
-                        .setApiKey(api.id)
-                        .setMaxVersion(highest.shortValue())));
+    highestVersions.forEach((api, highest) ->
+        response
+            .apiKeys()
+            .add(
+                new ApiVersionsResponseData.ApiVersion()
+                    .setApiKey(api.id)
+                    .setMaxVersion(highest.shortValue())));
     return response;
   }
 

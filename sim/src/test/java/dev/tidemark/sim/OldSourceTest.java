@@ -57,14 +57,12 @@ class OldSourceTest {
   }
 
   private void awaitCopy() {
-    mirror.await(
-        () ->
-            ALL.stream()
-                .filter(id -> mirror.broker(id).isRunning())
-                .allMatch(
-                    id ->
-                        mirror.role(id, TOPIC) != null
-                            && mirror.highWatermark(id, TOPIC) == source.endOffset()));
+    mirror.await(() ->
+        ALL.stream()
+            .filter(id -> mirror.broker(id).isRunning())
+            .allMatch(id ->
+                mirror.role(id, TOPIC) != null
+                    && mirror.highWatermark(id, TOPIC) == source.endOffset()));
   }
 
   private @Nullable MirrorProblem problem() {

@@ -42,7 +42,7 @@ class PlannedHandoverTest {
         unused = stage.operator().elect(3, false);
       }
       case REASSIGNMENT -> {
-        var unused = stage.operator().reassign(3, List.of(2, 3));
+        var _ = stage.operator().reassign(3, List.of(2, 3));
       }
       case CONTROLLED_SHUTDOWN -> stage.node(1).stop();
     }

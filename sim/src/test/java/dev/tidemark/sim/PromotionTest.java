@@ -50,12 +50,11 @@ class PromotionTest {
     for (var batch :
         MemoryRecords.readableRecords(ReplicaLog.read(cluster.broker(id).metadataLogDir(), T, 0))
             .batches()) {
-      batch.forEach(
-          record ->
-              values.add(
-                  batch.isControlBatch()
-                      ? ControlRecordType.parse(record.key()).name()
-                      : StandardCharsets.UTF_8.decode(record.value()).toString()));
+      batch.forEach(record ->
+          values.add(
+              batch.isControlBatch()
+                  ? ControlRecordType.parse(record.key()).name()
+                  : StandardCharsets.UTF_8.decode(record.value()).toString()));
     }
     return values;
   }

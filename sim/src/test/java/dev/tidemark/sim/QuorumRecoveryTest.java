@@ -88,7 +88,7 @@ class QuorumRecoveryTest {
     var replace =
         AdminRequests.alterConfig(
             ConfigResource.Type.BROKER, "", ReplacedDirectories.key(1), directory);
-    var unused = cluster.send(4, ClusterNode.PORT, ApiKeys.INCREMENTAL_ALTER_CONFIGS, 1, replace);
+    var _ = cluster.send(4, ClusterNode.PORT, ApiKeys.INCREMENTAL_ALTER_CONFIGS, 1, replace);
     cluster.await("node 1 to exit", () -> !node.isRunning());
     cluster.all().forEach(ClusterNode::kill);
 

@@ -32,7 +32,7 @@ class RecoveredLogDirTest {
 
   private void failAndRecover(int leader) {
     driver.faults(2).failUnder("/other");
-    var unused = driver.produce(leader, TOPIC, 1, 1_000, "during");
+    var _ = driver.produce(leader, TOPIC, 1, 1_000, "during");
     driver.runForMs(10_000);
     assertThat(driver.isr(TOPIC)).doesNotContain(2);
     driver.faults(2).failUnder(null);

@@ -21,12 +21,11 @@ class RegistrationOnBrokersTest {
   void aLateRegistrationOfAnEarlierIncarnationDoesNotFenceTheBroker() throws IOException {
     ReplicaStage stage = new ReplicaStage(StagePlan.of(3, 2));
     List<ReceivedRequest> sent = new ArrayList<>();
-    stage.cluster.network.tap(
-        frame -> {
-          if (frame.isRequest(ApiKeys.BROKER_REGISTRATION)) {
-            sent.add(ReceivedRequest.parse(frame.payload()));
-          }
-        });
+    stage.cluster.network.tap(frame -> {
+      if (frame.isRequest(ApiKeys.BROKER_REGISTRATION)) {
+        sent.add(ReceivedRequest.parse(frame.payload()));
+      }
+    });
     for (int run = 0; run < 2; run++) {
       stage.kill(List.of(2));
       stage.start(List.of(2));
@@ -53,7 +52,7 @@ class RegistrationOnBrokersTest {
   @Test
   void aBrokerThatRegistersAgainWithoutARestartRejoinsTheIsrOfAnIdlePartition() throws IOException {
     ReplicaStage stage = new ReplicaStage(StagePlan.of(3, 2));
-    var unused =
+    var _ =
         stage.cluster.send(
             1,
             ClusterNode.PORT,

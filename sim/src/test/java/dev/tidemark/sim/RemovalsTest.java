@@ -374,13 +374,12 @@ class RemovalsTest {
     cluster.runForMs(12_000);
     assertThat(cluster.snapshot(broker).overdue())
         .singleElement()
-        .satisfies(
-            one -> {
-              assertThat(one.topic()).isEqualTo("t");
-              assertThat(one.isCompaction()).isEqualTo(isCompaction);
-              assertThat(one.obstacle()).isEqualTo(obstacle.name());
-              assertThat(one.overdueMs()).isGreaterThan(5_000);
-            });
+        .satisfies(one -> {
+          assertThat(one.topic()).isEqualTo("t");
+          assertThat(one.isCompaction()).isEqualTo(isCompaction);
+          assertThat(one.obstacle()).isEqualTo(obstacle.name());
+          assertThat(one.overdueMs()).isGreaterThan(5_000);
+        });
   }
 
   private void assertNothingOverdue() {

@@ -40,10 +40,8 @@ class RepairMemoryTest {
 
     cluster
         .broker(2)
-        .afterEvents(
-            () ->
-                mostAtOnce =
-                    Math.max(mostAtOnce, TOPICS.stream().filter(this::isFetching).count()));
+        .afterEvents(() ->
+            mostAtOnce = Math.max(mostAtOnce, TOPICS.stream().filter(this::isFetching).count()));
     cluster.cluster().network.distance(cluster.broker(1).host(), cluster.broker(2).host(), 100);
     cluster.broker(2).drawShards(() -> 8);
     cluster.broker(2).start();

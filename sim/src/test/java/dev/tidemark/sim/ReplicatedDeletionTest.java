@@ -71,7 +71,7 @@ class ReplicatedDeletionTest {
     ClusterDriver cluster = withThreeRecords(6);
     cluster.broker(3).machine().freeze();
     int before = cluster.leader(1, "t").observerCount();
-    Exchange unused = delete(cluster, 3, Integer.MAX_VALUE);
+    Exchange _ = delete(cluster, 3, Integer.MAX_VALUE);
     cluster.await(() -> start(cluster, 2) == 3);
     assertThat(cluster.leader(1, "t").observerCount()).isEqualTo(before + 1);
     cluster.disconnect(1);

@@ -38,7 +38,7 @@ class ReplicationSnapshotTest {
     for (int i = 0; i < batches; i++) {
       MemoryRecords batch = MemoryRecords.withRecords(Compression.NONE, record);
       bytes = batch.sizeInBytes();
-      var unused = stage.client().produce(broker, (short) 1, batch);
+      var _ = stage.client().produce(broker, (short) 1, batch);
       stage.cluster.scheduler.runForMs(100);
     }
     return bytes;
@@ -50,12 +50,11 @@ class ReplicationSnapshotTest {
     assertThat(leader(1).writeRate().recordsPerSecond()).isCloseTo(10, withinPercentage(5));
     assertThat(leader(1).followers())
         .hasSize(2)
-        .allSatisfy(
-            follower -> {
-              assertThat(follower.applyRate().bytesPerSecond())
-                  .isCloseTo(10.0 * bytes, withinPercentage(5));
-              assertThat(follower.applyRate().totalBytes()).isEqualTo(120 * bytes);
-            });
+        .allSatisfy(follower -> {
+          assertThat(follower.applyRate().bytesPerSecond())
+              .isCloseTo(10.0 * bytes, withinPercentage(5));
+          assertThat(follower.applyRate().totalBytes()).isEqualTo(120 * bytes);
+        });
     assertThat(snapshot(1).summary().commitLatency().count()).isEqualTo(120);
 
     stage.cluster.scheduler.runForMs(10_000);

@@ -65,15 +65,14 @@ class RollFairnessTest {
   private static ClusterDriver.Exchange produce(
       SimShard client, PeerConnection connection, String value) {
     ClusterDriver.Exchange exchange =
-        new ClusterDriver.Exchange(
-            response ->
-                ((ProduceResponseData) response)
-                    .responses()
-                    .iterator()
-                    .next()
-                    .partitionResponses()
-                    .get(0)
-                    .baseOffset());
+        new ClusterDriver.Exchange(response ->
+            ((ProduceResponseData) response)
+                .responses()
+                .iterator()
+                .next()
+                .partitionResponses()
+                .get(0)
+                .baseOffset());
     var request = ClusterDriver.produceRequest("t", 1, 5_000, value);
     client.execute(() -> connection.send(ApiKeys.PRODUCE, (short) 9, request, LONG_MS, exchange));
     return exchange;

@@ -47,7 +47,7 @@ class RollsOffTheShardTest {
   @Test
   void writesWithoutAcksWaitForTheRollAlthoughTheirProducerIsGone() {
     for (int i = 0; i < WRITES; i++) {
-      var unused = cluster.produce(1, "t", 0, 5_000, "x".repeat(300));
+      var _ = cluster.produce(1, "t", 0, 5_000, "x".repeat(300));
     }
     cluster.await(() -> cluster.endOffset(1, "t") > 0);
     cluster.disconnect(1);

@@ -212,12 +212,11 @@ class ScrubberTest {
       assertThat(wasCopied(broker)).isFalse();
       assertThat(damage(broker))
           .singleElement()
-          .satisfies(
-              one -> {
-                assertThat(List.of(one.damage().startOffset(), one.damage().endOffset()))
-                    .containsExactly(2L, 3L);
-                assertThat(one.attempts()).isGreaterThan(4);
-              });
+          .satisfies(one -> {
+            assertThat(List.of(one.damage().startOffset(), one.damage().endOffset()))
+                .containsExactly(2L, 3L);
+            assertThat(one.attempts()).isGreaterThan(4);
+          });
     }
   }
 
@@ -600,11 +599,10 @@ class ScrubberTest {
     cluster
         .broker(1)
         .machine()
-        .denyAccess(
-            path -> {
-              accesses.addAndGet(path.contains("/" + TOPIC + "-0") ? 1 : 0);
-              return false;
-            });
+        .denyAccess(path -> {
+          accesses.addAndGet(path.contains("/" + TOPIC + "-0") ? 1 : 0);
+          return false;
+        });
     cluster.runForMs(470_000);
     assertThat(accesses).hasValue(0);
 
@@ -693,14 +691,13 @@ class ScrubberTest {
     cluster
         .cluster()
         .network
-        .tap(
-            frame -> {
-              if (frame.isRequest(ApiKeys.DESCRIBE_LOG_DIRS)
-                  && frame.from().equals(cluster.broker(2).host())) {
-                // The leader skips an unknown tag, as the first release skips the real one.
-                frame.bytes().put(frame.bytes().limit() - tagFromEnd, Byte.MAX_VALUE);
-              }
-            });
+        .tap(frame -> {
+          if (frame.isRequest(ApiKeys.DESCRIBE_LOG_DIRS)
+              && frame.from().equals(cluster.broker(2).host())) {
+            // The leader skips an unknown tag, as the first release skips the real one.
+            frame.bytes().put(frame.bytes().limit() - tagFromEnd, Byte.MAX_VALUE);
+          }
+        });
     cluster.broker(2).start();
 
     cluster.runForMs(20_000);

@@ -50,16 +50,14 @@ class SelfDeletingFollowerTest {
         .broker(broker)
         .dataShards()
         .get(0)
-        .execute(
-            () ->
-                assertThatCode(
-                        () -> {
-                          log.rolls().roll();
-                          log.retention()
-                              .advanceLogStartOffset(log.logEndOffset(), log.logEndOffset());
-                          log.retention().deleteSegmentsBelowStart(log.logEndOffset());
-                        })
-                    .doesNotThrowAnyException());
+        .execute(() ->
+            assertThatCode(
+                    () -> {
+                      log.rolls().roll();
+                      log.retention().advanceLogStartOffset(log.logEndOffset(), log.logEndOffset());
+                      log.retention().deleteSegmentsBelowStart(log.logEndOffset());
+                    })
+                .doesNotThrowAnyException());
     cluster.await(() -> log.sizeInBytes() == 0);
   }
 

@@ -94,19 +94,18 @@ final class ShareClient {
   ClusterDriver.Exchange send(int broker, ApiMessage request) {
     ApiKeys api = ApiKeys.forId(request.apiKey());
     ClusterDriver.Exchange exchange = new ClusterDriver.Exchange(response -> response);
-    shard.execute(
-        () ->
-            connections
-                .computeIfAbsent(
-                    broker,
-                    id ->
-                        new PeerConnection(
-                            new VirtualDialer(shard),
-                            shard.timers(),
-                            member,
-                            cluster.broker(id).host(),
-                            ClusterNode.PORT))
-                .send(api, api.latestVersion(false), request, 60_000, exchange));
+    shard.execute(() ->
+        connections
+            .computeIfAbsent(
+                broker,
+                id ->
+                    new PeerConnection(
+                        new VirtualDialer(shard),
+                        shard.timers(),
+                        member,
+                        cluster.broker(id).host(),
+                        ClusterNode.PORT))
+            .send(api, api.latestVersion(false), request, 60_000, exchange));
     return exchange;
   }
 
@@ -165,11 +164,10 @@ final class ShareClient {
   }
 
   void crash() {
-    shard.execute(
-        () -> {
-          connections.values().forEach(PeerConnection::close);
-          connections.clear();
-        });
+    shard.execute(() -> {
+      connections.values().forEach(PeerConnection::close);
+      connections.clear();
+    });
     epochs.clear();
     cluster.runForMs(200);
   }
@@ -209,9 +207,8 @@ final class ShareClient {
     }
     for (var data : partitions()) {
       data.acquiredRecords()
-          .forEach(
-              one ->
-                  all.add(one.firstOffset() + "-" + one.lastOffset() + "#" + one.deliveryCount()));
+          .forEach(one ->
+              all.add(one.firstOffset() + "-" + one.lastOffset() + "#" + one.deliveryCount()));
       if (data.errorCode() != 0) {
         all.add(Errors.forCode(data.errorCode()).name());
       }

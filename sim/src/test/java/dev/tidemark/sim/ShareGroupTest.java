@@ -337,14 +337,12 @@ class ShareGroupTest extends ShareGroupFixture {
     assertThat(a.partitions().get(39).errorMessage()).contains("raise -Xmx");
     ShareClient b =
         new ShareClient(cluster, "b", "wide")
-            .with(
-                request ->
-                    request
-                        .setShareSessionEpoch(0)
-                        .topics()
-                        .forEach(
-                            topic ->
-                                topic.partitions().removeIf(one -> one.partitionIndex() < 39)));
+            .with(request ->
+                request
+                    .setShareSessionEpoch(0)
+                    .topics()
+                    .forEach(
+                        topic -> topic.partitions().removeIf(one -> one.partitionIndex() < 39)));
     assertThat(b.fetch(1)).containsExactly("SHARE_SESSION_LIMIT_REACHED");
     a.crash();
     assertThat(b.fetch(1)).isEmpty();

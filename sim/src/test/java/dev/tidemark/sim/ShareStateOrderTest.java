@@ -166,12 +166,11 @@ class ShareStateOrderTest {
   /** Returns whether broker 1 has sent the request yet. */
   private BooleanSupplier onFirst(ApiKeys api, Runnable fault) {
     AtomicBoolean seen = new AtomicBoolean();
-    network.tap(
-        frame -> {
-          if (frame.from().equals(host(1)) && frame.isRequest(api) && !seen.getAndSet(true)) {
-            fault.run();
-          }
-        });
+    network.tap(frame -> {
+      if (frame.from().equals(host(1)) && frame.isRequest(api) && !seen.getAndSet(true)) {
+        fault.run();
+      }
+    });
     return seen::get;
   }
 

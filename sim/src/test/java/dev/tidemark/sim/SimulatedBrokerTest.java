@@ -50,7 +50,7 @@ class SimulatedBrokerTest {
   @Test
   void producersContinueAfterAKillAndACutAndEachOffsetIsAcknowledgedOnce() throws IOException {
     List<List<Long>> acknowledged = new ArrayList<>();
-    long unused = run(1, acknowledged);
+    long _ = run(1, acknowledged);
     assertThat(acknowledged.get(0)).hasSizeGreaterThan(100).isSorted();
     assertThat(acknowledged.get(1)).hasSizeGreaterThan(100).isSorted();
     List<Long> all = new ArrayList<>(acknowledged.get(0));

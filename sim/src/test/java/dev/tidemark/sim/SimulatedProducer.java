@@ -78,7 +78,7 @@ final class SimulatedProducer implements VirtualNetwork.Attempt, Connection.List
 
   @Override
   public void onRefused() {
-    var unused = shard.timers().schedule(RETRY_MS, this::connect);
+    var _ = shard.timers().schedule(RETRY_MS, this::connect);
   }
 
   @Override
@@ -134,6 +134,6 @@ final class SimulatedProducer implements VirtualNetwork.Attempt, Connection.List
     } else {
       knowsTopic = true;
     }
-    var unused = shard.timers().schedule(1, () -> sendNext(connection));
+    var _ = shard.timers().schedule(1, () -> sendNext(connection));
   }
 }

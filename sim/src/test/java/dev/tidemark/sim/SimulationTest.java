@@ -62,7 +62,7 @@ class SimulationTest {
             + " --partitions "
             + layout.partitions()
             + (layout.votersApart() ? " --voters-apart" : "");
-    var unused = assertHolds(new Simulation.Plan(layout, 60), options, runs);
+    var _ = assertHolds(new Simulation.Plan(layout, 60), options, runs);
   }
 
   @Test
@@ -110,14 +110,13 @@ class SimulationTest {
   void aBatchDetectsANondeterministicSeed() {
     AtomicInteger seconds = new AtomicInteger();
     SimulationBatch batch =
-        new SimulationBatch(
-            seed ->
-                new Simulation(
-                        seed,
-                        new Simulation.Plan(
-                            Layout.DEFAULT, seconds.incrementAndGet(), Map.of(), Set.of()),
-                        null)
-                    .run());
+        new SimulationBatch(seed ->
+            new Simulation(
+                    seed,
+                    new Simulation.Plan(
+                        Layout.DEFAULT, seconds.incrementAndGet(), Map.of(), Set.of()),
+                    null)
+                .run());
     assertThat(batch.run(1).violations()).isEmpty();
     assertThat(batch.run(2).violations()).isEmpty();
     assertThat(batch.passed()).isFalse();
@@ -146,12 +145,11 @@ class SimulationTest {
         .filter(Simulation::hasShareGroups)
         .limit(IS_LONG ? 50 : 5)
         .map(Simulation::run)
-        .forEach(
-            one ->
-                assertThat(one.violations())
-                    .as(
-                        "repeat it with bin/tidemark sim --seed %d --seconds 20 --faults power-loss-all:12:500",
-                        one.seed())
-                    .isEmpty());
+        .forEach(one ->
+            assertThat(one.violations())
+                .as(
+                    "repeat it with bin/tidemark sim --seed %d --seconds 20 --faults power-loss-all:12:500",
+                    one.seed())
+                .isEmpty());
   }
 }

@@ -41,7 +41,7 @@ class SlowQuorumTest {
 
       assertThat(watched.msUntilNextController()).isLessThan(limitMs);
       assertStable(watched);
-      var unused = watched.msUntilReplaced(lost);
+      var _ = watched.msUntilReplaced(lost);
       assertThat(watched.fenced).isSubsetOf(lost.id());
     }
   }
@@ -124,7 +124,7 @@ class SlowQuorumTest {
       watched.cluster.network.distance(voter.host(), lost.host(), 40);
     }
     lost.stop();
-    var unused = watched.msUntil(() -> !lost.leadsQuorum());
+    var _ = watched.msUntil(() -> !lost.leadsQuorum());
     lost.machine().freeze();
 
     assertThat(watched.msUntil(() -> watched.voters().stream().anyMatch(ClusterNode::leadsQuorum)))

@@ -219,11 +219,10 @@ final class SweptReplica {
 
   void missTombstones() {
     put("kept0", nextValue());
-    whileAway(
-        () -> {
-          put("kept0", null);
-          compact();
-        });
+    whileAway(() -> {
+      put("kept0", null);
+      compact();
+    });
   }
 
   private void whileAway(Runnable change) {
@@ -363,7 +362,7 @@ final class SweptReplica {
 
   private static void append(PartitionLeader leader, MemoryRecords batch) {
     try {
-      var unused = leader.append(batch.buffer(), AppendOrigin.CLIENT);
+      var _ = leader.append(batch.buffer(), AppendOrigin.CLIENT);
     } catch (AppendRejectedException | IOException e) {
       throw new AssertionError(e);
     }
@@ -417,10 +416,9 @@ final class SweptReplica {
   }
 
   private void awaitFullIsr() {
-    cluster.await(
-        () ->
-            cluster.isr(TOPIC).size() == replicas.size()
-                && replicas.stream().allMatch(this::hasCurrentRole));
+    cluster.await(() ->
+        cluster.isr(TOPIC).size() == replicas.size()
+            && replicas.stream().allMatch(this::hasCurrentRole));
     isInSync = true;
   }
 

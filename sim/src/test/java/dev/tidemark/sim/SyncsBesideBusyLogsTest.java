@@ -70,11 +70,10 @@ class SyncsBesideBusyLogsTest {
     AtomicLong largest = new AtomicLong();
     cluster
         .faults(1)
-        .syncCost(
-            bytes -> {
-              largest.accumulateAndGet(bytes, Math::max);
-              cluster.cluster().scheduler.spend(syncMs * 1_000_000);
-            });
+        .syncCost(bytes -> {
+          largest.accumulateAndGet(bytes, Math::max);
+          cluster.cluster().scheduler.spend(syncMs * 1_000_000);
+        });
     longestBesideWritesMs(100_000, besideWrites);
     return largest.get();
   }

@@ -78,10 +78,9 @@ class TieredProducersTest extends TieredFixture {
     cluster.await(() -> cluster.isUnfenced(2));
     writeNow(0, 3);
     cluster.reassign(T, List.of(1, 2));
-    cluster.await(
-        () ->
-            cluster.role(2, T) instanceof PartitionFollower follower
-                && follower.step() == FollowerStep.FETCH_PRODUCERS);
+    cluster.await(() ->
+        cluster.role(2, T) instanceof PartitionFollower follower
+            && follower.step() == FollowerStep.FETCH_PRODUCERS);
 
     cluster.broker(1).machine().freeze();
     boolean isInOther = cluster.broker(2).logDirOf("t-0").path().contains("other");

@@ -190,11 +190,10 @@ class TieredTopicsTest extends TieredFixture {
   private List<ListOffsetsResponseData.ListOffsetsPartitionResponse> searchAll(int partitions) {
     var search = new ListOffsetsRequestData.ListOffsetsTopic().setName(T);
     IntStream.range(0, partitions)
-        .forEach(
-            i ->
-                search
-                    .partitions()
-                    .add(new ListOffsetsRequestData.ListOffsetsPartition().setPartitionIndex(i)));
+        .forEach(i ->
+            search
+                .partitions()
+                .add(new ListOffsetsRequestData.ListOffsetsPartition().setPartitionIndex(i)));
     var request = new ListOffsetsRequestData().setReplicaId(-1).setTopics(List.of(search));
     var response =
         cluster.cluster().call(1, ApiKeys.LIST_OFFSETS, 7, request, ListOffsetsResponseData.class);
@@ -209,15 +208,10 @@ class TieredTopicsTest extends TieredFixture {
     List<FileSlice> unsent = new ArrayList<>();
     cluster
         .broker(1)
-        .onDataShard(
-            () ->
-                unsent.add(
-                    Assertions.assertDoesNotThrow(
-                        () ->
-                            tiers()
-                                .clientLog(cluster.leader(1, T))
-                                .read(0, 1_000, true, 60)
-                                .slice())));
+        .onDataShard(() ->
+            unsent.add(
+                Assertions.assertDoesNotThrow(() ->
+                    tiers().clientLog(cluster.leader(1, T)).read(0, 1_000, true, 60).slice())));
     cluster.await(() -> !unsent.isEmpty());
 
     assertThat(readFrom(cluster, 30)).isEqualTo(values(30, 30));
@@ -401,7 +395,7 @@ class TieredTopicsTest extends TieredFixture {
     var other = cluster.fetch(1, T, 300, 4_000, "");
     for (int offset = 1; offset < 10; offset++) {
       var nibble = client.fetchRequest(offset, 1, false);
-      var unused =
+      var _ =
           cluster
               .cluster()
               .send(1, ClusterNode.PORT, ApiKeys.FETCH, PartitionFetch.VERSION, nibble);
@@ -418,13 +412,8 @@ class TieredTopicsTest extends TieredFixture {
         .get(0)
         .setPartitions(
             IntStream.range(0, positions.length)
-                .mapToObj(
-                    i ->
-                        PartitionFetch.request(T, i, positions[i])
-                            .topics()
-                            .get(0)
-                            .partitions()
-                            .get(0))
+                .mapToObj(i ->
+                    PartitionFetch.request(T, i, positions[i]).topics().get(0).partitions().get(0))
                 .toList());
     return request;
   }

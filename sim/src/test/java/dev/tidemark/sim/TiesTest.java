@@ -64,10 +64,9 @@ class TiesTest {
   }
 
   private void awaitNoMajority() {
-    driver.await(
-        () ->
-            driver.broker(1).insight().differences().stream()
-                .anyMatch(one -> one.state() == ReplicaDifference.State.NO_MAJORITY));
+    driver.await(() ->
+        driver.broker(1).insight().differences().stream()
+            .anyMatch(one -> one.state() == ReplicaDifference.State.NO_MAJORITY));
   }
 
   @ParameterizedTest

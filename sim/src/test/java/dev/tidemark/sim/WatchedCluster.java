@@ -95,9 +95,8 @@ final class WatchedCluster {
 
   /** How long it takes until other brokers lead all partitions. */
   long msUntilReplaced(ClusterNode lost) {
-    return msUntil(
-        () ->
-            image().topics().getTopic("t").partitions().values().stream()
-                .allMatch(partition -> partition.hasLeader() && partition.leader != lost.id()));
+    return msUntil(() ->
+        image().topics().getTopic("t").partitions().values().stream()
+            .allMatch(partition -> partition.hasLeader() && partition.leader != lost.id()));
   }
 }

@@ -225,11 +225,10 @@ class ModulesTest {
     List<String[]> rows =
         table
             .lines()
-            .map(
-                line ->
-                    Arrays.stream(line.split("[: ]+"))
-                        .map(name -> name.equals(".") ? root : root + "." + name)
-                        .toArray(String[]::new))
+            .map(line ->
+                Arrays.stream(line.split("[: ]+"))
+                    .map(name -> name.equals(".") ? root : root + "." + name)
+                    .toArray(String[]::new))
             .toList();
     classes()
         .should()

@@ -214,9 +214,8 @@ final class AclWalk implements AutoCloseable {
   static boolean isDenial(JsonNode response) {
     return Stream.of("errorCode", "partitionErrorCode")
         .flatMap(field -> response.findValues(field).stream())
-        .anyMatch(
-            code ->
-                Errors.forCode((short) code.asInt()).exception() instanceof AuthorizationException);
+        .anyMatch(code ->
+            Errors.forCode((short) code.asInt()).exception() instanceof AuthorizationException);
   }
 
   /** The results that contradict their case. */

@@ -63,7 +63,7 @@ class AuthorizationWalkTest {
       for (byte[] frame : ScriptFrames.all(before.topics().getTopic("orders").id().toString())) {
         try (WireConnection wire = new WireConnection(walk.port(false, true))) {
           wire.send(ByteBuffer.wrap(frame));
-          var unused = wire.receive();
+          var _ = wire.receive();
         }
       }
       assertThat(errors.lines()).isEmpty();
@@ -98,10 +98,9 @@ class AuthorizationWalkTest {
   private static List<String> advertised(List<AclWalk.Result> results, boolean controller) {
     JsonNode apis =
         results.stream()
-            .filter(
-                one ->
-                    one.asked().api() == ApiKeys.API_VERSIONS
-                        && one.asked().atController() == controller)
+            .filter(one ->
+                one.asked().api() == ApiKeys.API_VERSIONS
+                    && one.asked().atController() == controller)
             .findFirst()
             .orElseThrow()
             .response()

@@ -141,7 +141,7 @@ class FollowedKafkaIT {
     for (int i = 0; i < records; i++) {
       byte[] value = new byte[1 + random.nextInt(2_000)];
       random.nextBytes(value);
-      var unused = producer.send(new ProducerRecord<>(TOPIC.topic(), new byte[] {1}, value));
+      var _ = producer.send(new ProducerRecord<>(TOPIC.topic(), new byte[] {1}, value));
     }
   }
 

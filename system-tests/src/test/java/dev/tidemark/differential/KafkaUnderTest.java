@@ -78,7 +78,7 @@ public final class KafkaUnderTest implements AutoCloseable {
   /** Kills the process, as kill -9 does. */
   void kill() throws InterruptedException {
     if (running != null) {
-      int unused = running.process().destroyForcibly().waitFor();
+      int _ = running.process().destroyForcibly().waitFor();
     }
   }
 

@@ -78,7 +78,7 @@ final class CompactionLoad implements FeatureLoad {
     Set<Optional<String>> possible = possibleValues.get(key);
     possible.add(value);
     try {
-      var unused = value.isPresent() ? view.put(key, value.get() + PADDING) : view.delete(key);
+      var _ = value.isPresent() ? view.put(key, value.get() + PADDING) : view.delete(key);
     } catch (PositionException e) {
       // A tombstone may expire before the library reads it back after a failover.
       if (value.isPresent() || e.reason() != PositionException.Reason.POSITION_EXPIRED) {

@@ -149,15 +149,15 @@ final class FaultRun {
   /** Any three consecutive seeds cover 1, 2 and 4 data shards. */
   String config() {
     return """
-        tidemark.http.listener=127.0.0.1:0
-        tidemark.data.shards=%d
-        %s
-        broker.rack=rack-{id}
-        replica.selector.class=org.apache.kafka.common.replica.RackAwareReplicaSelector
-        log.cleaner.backoff.ms=500
-        transaction.state.log.num.partitions=3
-        %s
-        """
+    tidemark.http.listener=127.0.0.1:0
+    tidemark.data.shards=%d
+    %s
+    broker.rack=rack-{id}
+    replica.selector.class=org.apache.kafka.common.replica.RackAwareReplicaSelector
+    log.cleaner.backoff.ms=500
+    transaction.state.log.num.partitions=3
+    %s
+    """
         .formatted(
             1 << Math.floorMod(seed, 3),
             hasStrictLease ? "tidemark.leader.lease=strict" : "",

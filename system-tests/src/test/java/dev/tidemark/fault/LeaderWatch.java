@@ -89,17 +89,16 @@ final class LeaderWatch {
     response.data().topics().stream()
         .flatMap(one -> one.partitions().stream())
         .filter(one -> one.errorCode() == Errors.NONE.code())
-        .forEach(
-            one ->
-                answers
-                    .get(one.partitionIndex())
-                    .add(
-                        new LeaderObservation(
-                            nodeId,
-                            one.leaderEpoch(),
-                            one.offset(),
-                            hasStrictLease ? answer.notBeforeNs() : answer.requestedNs(),
-                            answer.receivedNs())));
+        .forEach(one ->
+            answers
+                .get(one.partitionIndex())
+                .add(
+                    new LeaderObservation(
+                        nodeId,
+                        one.leaderEpoch(),
+                        one.offset(),
+                        hasStrictLease ? answer.notBeforeNs() : answer.requestedNs(),
+                        answer.receivedNs())));
   }
 
   private ListOffsetsRequestData data() {

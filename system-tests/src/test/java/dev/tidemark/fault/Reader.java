@@ -89,13 +89,12 @@ final class Reader {
   private void checkEndOffsets() {
     consumer
         .endOffsets(partitions, TIMEOUT)
-        .forEach(
-            (partition, end) -> {
-              Long before = ends.put(partition, end);
-              if (before != null && end < before) {
-                violations.add("%s: ended at %d, then at %d".formatted(partition, before, end));
-              }
-            });
+        .forEach((partition, end) -> {
+          Long before = ends.put(partition, end);
+          if (before != null && end < before) {
+            violations.add("%s: ended at %d, then at %d".formatted(partition, before, end));
+          }
+        });
   }
 
   void stop() throws InterruptedException {

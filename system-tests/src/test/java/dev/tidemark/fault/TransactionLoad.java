@@ -119,7 +119,7 @@ final class TransactionLoad implements FeatureLoad {
   private List<Writer.Acknowledged> send(String key) throws Exception {
     List<Future<RecordMetadata>> sent = new ArrayList<>();
     for (int partition = 0; partition < FaultRun.PARTITIONS; partition++) {
-      var unused =
+      var _ =
           producer.send(new ProducerRecord<>(TOPIC, partition, BALANCE, new byte[BALANCE_BYTES]));
       sent.add(producer.send(new ProducerRecord<>(TOPIC, partition, key, new byte[0])));
     }
@@ -174,15 +174,14 @@ final class TransactionLoad implements FeatureLoad {
     List<String> visible = transactionsReadBy(readers.values().iterator().next(), 0);
     assertThat(visible).as("the transactions read").containsAll(committed);
     List<String> expected = mayBeCommitted.stream().filter(Set.copyOf(visible)::contains).toList();
-    readers.forEach(
-        (name, reader) -> {
-          assertThat(reader.violations()).as(name).isEmpty();
-          for (int partition = 0; partition < FaultRun.PARTITIONS; partition++) {
-            assertThat(transactionsReadBy(reader, partition))
-                .as("%s, partition %d", name, partition)
-                .containsExactlyElementsOf(expected);
-          }
-        });
+    readers.forEach((name, reader) -> {
+      assertThat(reader.violations()).as(name).isEmpty();
+      for (int partition = 0; partition < FaultRun.PARTITIONS; partition++) {
+        assertThat(transactionsReadBy(reader, partition))
+            .as("%s, partition %d", name, partition)
+            .containsExactlyElementsOf(expected);
+      }
+    });
   }
 
   private static List<String> transactionsReadBy(Reader reader, int partition) {

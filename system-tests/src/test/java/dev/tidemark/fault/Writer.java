@@ -100,7 +100,7 @@ final class Writer {
     byte[] value = new byte[random.nextInt(maxValueBytes)];
     byte[] start = key.getBytes(StandardCharsets.UTF_8);
     System.arraycopy(start, 0, value, 0, Math.min(start.length, value.length));
-    var unused =
+    var _ =
         producer.send(
             new ProducerRecord<>(topic, partition, key, value),
             (metadata, failure) -> onCompletion(metadata, key, failure));

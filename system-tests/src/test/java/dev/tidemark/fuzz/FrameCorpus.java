@@ -146,7 +146,7 @@ final class FrameCorpus {
         new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer())) {
       byte[] text = ("some text for " + codec).getBytes(StandardCharsets.UTF_8);
       for (int i = 0; i < 20; i++) {
-        var unused = producer.send(new ProducerRecord<>("fuzz-a", i % 2, text, text));
+        var _ = producer.send(new ProducerRecord<>("fuzz-a", i % 2, text, text));
       }
       producer.flush();
     }

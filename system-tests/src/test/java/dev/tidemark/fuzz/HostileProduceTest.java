@@ -78,15 +78,14 @@ class HostileProduceTest {
     }
     ProduceRequestData hostile = request(data);
     CompletableFuture<List<Errors>> answered =
-        CompletableFuture.supplyAsync(
-            () -> {
-              try (Socket socket = connect()) {
-                send(socket, hostile);
-                return errors(readResponse(socket));
-              } catch (IOException e) {
-                throw new java.io.UncheckedIOException(e);
-              }
-            });
+        CompletableFuture.supplyAsync(() -> {
+          try (Socket socket = connect()) {
+            send(socket, hostile);
+            return errors(readResponse(socket));
+          } catch (IOException e) {
+            throw new java.io.UncheckedIOException(e);
+          }
+        });
     long beganNs = System.nanoTime();
     long slowestNs = 0;
     int served = 0;

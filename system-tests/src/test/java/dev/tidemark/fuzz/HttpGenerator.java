@@ -297,7 +297,7 @@ final class HttpGenerator {
         schema.path("type").isArray()
             ? schema.at("/type/0").asText()
             : schema.path("type").asText();
-    switch (type) {
+    return switch (type) {
       case "object" -> {
         ObjectNode object = JSON.createObjectNode();
         boolean isBase64 = random.nextBoolean();
@@ -311,7 +311,7 @@ final class HttpGenerator {
             object.set(key, json(field.getValue(), key, depth + 1));
           }
         }
-        return object;
+        yield object;
       }
       case "array" -> {
         ArrayNode array = JSON.createArrayNode();
@@ -326,24 +326,23 @@ final class HttpGenerator {
                   (depth > 1 ? 1 << 19 : 3 << 20) / repeated.toString().length());
           array.addAll(Collections.nCopies(count, repeated));
         }
-        return array;
+        yield array;
       }
-      case "integer" -> {
-        return JSON.getNodeFactory()
-            .numberNode(
-                twists()
-                    ? pick(List.of(0L, -1L, Long.MAX_VALUE, Long.MIN_VALUE))
-                    : random.nextInt(1 << 30));
-      }
+      case "integer" ->
+          JSON.getNodeFactory()
+              .numberNode(
+                  twists()
+                      ? pick(List.of(0L, -1L, Long.MAX_VALUE, Long.MIN_VALUE))
+                      : random.nextInt(1 << 30));
       default -> {
         String text = text(100_000);
-        return JSON.getNodeFactory()
+        yield JSON.getNodeFactory()
             .textNode(
                 name.endsWith("Base64") && !twists()
                     ? Base64.getEncoder().encodeToString(text.getBytes(UTF_8))
                     : text);
       }
-    }
+    };
   }
 
   private String text(int maxChars) {

@@ -46,7 +46,7 @@ public enum ParserTarget {
     @Override
     void parse(byte[] input) {
       ByteBuffer frame = ByteBuffer.wrap(input);
-      var unused =
+      var _ =
           LargeRequests.isLarge(frame) ? LargeRequests.read(frame) : ReceivedRequest.parse(frame);
     }
 
@@ -83,9 +83,8 @@ public enum ParserTarget {
     List<byte[]> samples() {
       SimpleRecord record = new SimpleRecord(1, new byte[] {1}, new byte[40]);
       return Arrays.stream(CompressionType.values())
-          .map(
-              type ->
-                  MemoryRecords.withRecords(Compression.of(type).build(), record, record).buffer())
+          .map(type ->
+              MemoryRecords.withRecords(Compression.of(type).build(), record, record).buffer())
           .map(Utils::toArray)
           .toList();
     }
@@ -175,7 +174,7 @@ public enum ParserTarget {
       for (int i = 0; i < values.length; i++) {
         config.put(keys.get(i), values[i]);
       }
-      var unused = BrokerConfig.parse(config);
+      var _ = BrokerConfig.parse(config);
     }
 
     @Override
@@ -188,7 +187,7 @@ public enum ParserTarget {
   SCENARIO(InvalidScenarioException.class) {
     @Override
     void parse(byte[] input) {
-      var unused = Scenario.parse("story.md", new String(input, UTF_8));
+      var _ = Scenario.parse("story.md", new String(input, UTF_8));
     }
 
     @Override

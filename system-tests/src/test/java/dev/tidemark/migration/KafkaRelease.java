@@ -5,7 +5,7 @@ import java.util.List;
 
 /** The releases of Apache Kafka that the tests move from, oldest first. */
 enum KafkaRelease {
-  /** Its own ZooKeeper, 3.4, does not run on Java 17. */
+  /** Its own ZooKeeper, 3.4, does not run on current JDKs. */
   V2_3,
   V2_8,
   V3_9,

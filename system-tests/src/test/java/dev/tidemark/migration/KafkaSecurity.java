@@ -86,9 +86,8 @@ record KafkaSecurity(KafkaCluster kafka) {
         .admin()
         .alterUserScramCredentials(
             Stream.of(users)
-                .<UserScramCredentialAlteration>map(
-                    user ->
-                        new UserScramCredentialUpsertion(user, scram, TestSecurity.password(user)))
+                .<UserScramCredentialAlteration>map(user ->
+                    new UserScramCredentialUpsertion(user, scram, TestSecurity.password(user)))
                 .toList())
         .all()
         .get();

@@ -18,28 +18,27 @@ final class MavenClassPath {
   private static final int TIMEOUT_MINUTES = 8;
   private static final List<String> LOGGING =
       List.of("org.slf4j:slf4j-simple:1.7.36", "org.slf4j:slf4j-api:1.7.36");
-  private static final String DEPENDENCY =
-      "<dependency><groupId>%s</groupId><artifactId>%s</artifactId><version>%s</version></dependency>";
-  private static final String POM =
-      """
-      <project>
-        <modelVersion>4.0.0</modelVersion>
-        <groupId>dev.tidemark.test</groupId>
-        <artifactId>program</artifactId>
-        <version>1</version>
-        <dependencies>%s</dependencies>
-      </project>
-      """;
 
   private MavenClassPath() {}
 
   /** Each artifact is {@code GROUP:NAME:VERSION}. The result is kept in the build directory. */
   static String of(List<String> artifacts) throws IOException, InterruptedException {
     String pom =
-        POM.formatted(
-            Stream.concat(LOGGING.stream(), artifacts.stream())
-                .map(one -> DEPENDENCY.formatted((Object[]) one.split(":", -1)))
-                .collect(Collectors.joining()));
+        """
+        <project>
+          <modelVersion>4.0.0</modelVersion>
+          <groupId>dev.tidemark.test</groupId>
+          <artifactId>program</artifactId>
+          <version>1</version>
+          <dependencies>%s</dependencies>
+        </project>
+        """
+            .formatted(
+                Stream.concat(LOGGING.stream(), artifacts.stream())
+                    .map(one ->
+                        "<dependency><groupId>%s</groupId><artifactId>%s</artifactId><version>%s</version></dependency>"
+                            .formatted((Object[]) one.split(":", -1)))
+                    .collect(Collectors.joining()));
     Path project =
         Path.of("target", "programs", Integer.toHexString(pom.hashCode())).toAbsolutePath();
     Path result = Files.createDirectories(project).resolve("class-path");
@@ -56,8 +55,9 @@ final class MavenClassPath {
             "mvn",
             "-q",
             "-B",
+            "-Daether.remoteRepositoryFilter.prefixes=false",
             "--file=" + pom,
-            "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath",
+            "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath",
             "-Dmdep.outputFile=" + result);
     command.environment().merge("MAVEN_OPTS", " -XX:TieredStopAtLevel=1", String::concat);
     Process maven = command.redirectErrorStream(true).redirectOutput(log.toFile()).start();

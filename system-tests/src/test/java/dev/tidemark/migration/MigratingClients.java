@@ -155,13 +155,12 @@ final class MigratingClients implements AutoCloseable {
         });
     printed().stream()
         .collect(groupingBy(line -> line.split("=", 2)[0]))
-        .forEach(
-            (key, lines) ->
-                assertThat(lines)
-                    .isEqualTo(
-                        IntStream.rangeClosed(1, lines.size())
-                            .mapToObj(count -> key + "=" + count)
-                            .toList()));
+        .forEach((key, lines) ->
+            assertThat(lines)
+                .isEqualTo(
+                    IntStream.rangeClosed(1, lines.size())
+                        .mapToObj(count -> key + "=" + count)
+                        .toList()));
   }
 
   /** Stops all clients once the group has printed one count for each record, and no other. */

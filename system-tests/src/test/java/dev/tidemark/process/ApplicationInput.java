@@ -45,7 +45,7 @@ final class ApplicationInput implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    var unused =
+    var _ =
         producer.send(
             new ProducerRecord<>(topic, "key" + number % KEYS, "" + number),
             (metadata, failure) -> acknowledged.addAndGet(failure == null ? 1 : 0));

@@ -87,8 +87,13 @@ class BoundedConsumersIT {
 
   private void startClients(String servers) throws IOException {
     clients.add(new JavaClient(servers));
-    String kcat = "kcat -C -u -b %s -t %s -o beginning -X client.rack=%s -d topic";
-    clients.add(new Librdkafka(List.of(kcat.formatted(servers, TOPIC, RACK).split(" "))));
+
+    clients.add(
+        new Librdkafka(
+            List.of(
+                "kcat -C -u -b %s -t %s -o beginning -X client.rack=%s -d topic"
+                    .formatted(servers, TOPIC, RACK)
+                    .split(" "))));
     clients.add(
         new Librdkafka(
             List.of(

@@ -178,7 +178,7 @@ final class BrokerUnderTest implements AutoCloseable {
   public void close() {
     try {
       if (process.isAlive()) {
-        int unused = stop();
+        int _ = stop();
       }
     } catch (InterruptedException e) {
       process.destroyForcibly();

@@ -38,7 +38,7 @@ class CatchUpPredictionIT {
       cluster.node(3).stop();
       Runnable write =
           () -> {
-            var unused = producer.send(new ProducerRecord<>("heavy", VALUE));
+            var _ = producer.send(new ProducerRecord<>("heavy", VALUE));
           };
       for (int i = 0; i < 10_000; i++) {
         write.run();
@@ -49,7 +49,7 @@ class CatchUpPredictionIT {
       // The load starts after a commit, so that it cannot arrive in a burst.
       cluster.awaitMetadata();
       producer.send(new ProducerRecord<>("heavy", VALUE)).get();
-      var unused = load.scheduleAtFixedRate(write, 0, 20, TimeUnit.MILLISECONDS);
+      var _ = load.scheduleAtFixedRate(write, 0, 20, TimeUnit.MILLISECONDS);
 
       JsonNode prediction =
           cluster.command("catch-up --broker 3 --format json").json().at("/followers/0");

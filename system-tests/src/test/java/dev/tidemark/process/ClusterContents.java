@@ -156,9 +156,8 @@ final class ClusterContents {
           .listConsumerGroupOffsets(id)
           .partitionsToOffsetAndMetadata()
           .get()
-          .forEach(
-              (partition, offset) ->
-                  add("commit", id, partition, offset.offset(), offset.metadata()));
+          .forEach((partition, offset) ->
+              add("commit", id, partition, offset.offset(), offset.metadata()));
     }
   }
 

@@ -96,7 +96,7 @@ class ClusterToolsIT {
             new StringSerializer(),
             new StringSerializer())) {
       for (int i = 0; i < records; i++) {
-        var unused = producer.send(new ProducerRecord<>(topic, 0, "key", "value " + i));
+        var _ = producer.send(new ProducerRecord<>(topic, 0, "key", "value " + i));
       }
     }
   }

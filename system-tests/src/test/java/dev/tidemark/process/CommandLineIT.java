@@ -94,8 +94,9 @@ class CommandLineIT {
     Path data = installation.newDirectory("data");
     String config = installation.home().resolve("config/server.properties").toString();
     String[] format = {"format", "--config", config, "--override", "log.dirs=" + data};
+    // With this flag, the JVM fails if it cannot use its archive.
     Map<String, String> environment =
-        Map.of("XDG_CACHE_HOME", cache.toString(), "TIDEMARK_JVM_OPTS", failsWithoutArchive());
+        Map.of("XDG_CACHE_HOME", cache.toString(), "TIDEMARK_JVM_OPTS", "-XX:AOTMode=on");
     Ran.of(installation.command(environment, format), "").requireSuccess();
     Ran again = Ran.of(installation.command(environment, format), "").requireSuccess();
     assertThat(again.err()).as("it is there already").doesNotContain("preparing fast starts");
@@ -117,11 +118,6 @@ class CommandLineIT {
         BrokerUnderTest.start(installation.newDirectory("data"), environment)) {
       return broker.log();
     }
-  }
-
-  /** The flag that makes the JVM fail if it cannot use its archive. */
-  private static String failsWithoutArchive() {
-    return Runtime.version().feature() >= 25 ? "-XX:AOTMode=on" : "-Xshare:on";
   }
 
   @Test

@@ -65,7 +65,7 @@ class CompactionIT {
       for (int i = 0; i < RECORDS; i++) {
         String key = "key " + i % KEYS;
         String value = i % 7 == 0 ? null : "value " + i;
-        Object unused = producer.send(new ProducerRecord<>(PARTITION.topic(), key, value));
+        Object _ = producer.send(new ProducerRecord<>(PARTITION.topic(), key, value));
         latest.put(key, value == null ? "" : value);
       }
     }

@@ -75,12 +75,11 @@ final class Containers implements AutoCloseable {
 
   private String expand(String service, String text) {
     return PORT.matcher(text.replace("{service}", service).replace("{hostname}", hostName(service)))
-        .replaceAll(
-            one ->
-                String.valueOf(
-                    port(
-                        one.group(1).isEmpty() ? service : one.group(1),
-                        Integer.parseInt(one.group(2)))));
+        .replaceAll(one ->
+            String.valueOf(
+                port(
+                    one.group(1).isEmpty() ? service : one.group(1),
+                    Integer.parseInt(one.group(2)))));
   }
 
   /** The JVM takes the first name on the line of the machine's name for its own. */
@@ -135,7 +134,7 @@ final class Containers implements AutoCloseable {
   void up(String... options) throws Exception {
     create(options);
     for (String service : services.keySet()) {
-      String unused = awaitLine(service, "is ready");
+      String _ = awaitLine(service, "is ready");
     }
   }
 

@@ -126,15 +126,14 @@ class ControllerFailoverIT {
     String clusterId = Uuid.randomUuid().toString();
     List<Callable<Boolean>> formats = new ArrayList<>();
     for (NodeUnderTest node : nodes) {
-      formats.add(
-          () -> {
-            if (node.id() <= CONTROLLERS) {
-              node.format(clusterId, String.join(",", voters));
-            } else {
-              node.format(List.of("--cluster-id", clusterId));
-            }
-            return true;
-          });
+      formats.add(() -> {
+        if (node.id() <= CONTROLLERS) {
+          node.format(clusterId, String.join(",", voters));
+        } else {
+          node.format(List.of("--cluster-id", clusterId));
+        }
+        return true;
+      });
     }
     Together.call(formats);
     for (NodeUnderTest node : nodes) {
@@ -149,7 +148,7 @@ class ControllerFailoverIT {
   private boolean writeToAll(KafkaProducer<String, String> producer, String round) {
     int failedBefore = failedWrites.size();
     for (int partition = 0; partition < BROKERS; partition++) {
-      var unused =
+      var _ =
           producer.send(
               new ProducerRecord<>("t", partition, null, round),
               (metadata, failure) -> {

@@ -66,7 +66,7 @@ class CrashIT {
         new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
       int sent = 0;
       while (acknowledged.get() < 20_000 && sent < 10_000_000) {
-        Object unused =
+        Object _ =
             producer.send(
                 new ProducerRecord<>("cut", "" + sent++),
                 (metadata, failure) -> {

@@ -290,7 +290,7 @@ class DeploymentsIT {
   private void write(String broker, String value) throws Exception {
     try (var producer =
         new KafkaProducer<>(client(broker), new StringSerializer(), new StringSerializer())) {
-      var unused = producer.send(new ProducerRecord<>(ORDERS.topic(), value)).get();
+      var _ = producer.send(new ProducerRecord<>(ORDERS.topic(), value)).get();
     }
   }
 

@@ -75,10 +75,9 @@ class DiagnosisIT {
             return last.get()
                 .lines()
                 .limit(1)
-                .anyMatch(
-                    line ->
-                        line.contains(failure.check() + " " + failure.subject() + ":")
-                            && line.contains(failure.message()));
+                .anyMatch(line ->
+                    line.contains(failure.check() + " " + failure.subject() + ":")
+                        && line.contains(failure.message()));
           });
     } finally {
       System.out.println(failure + "\n" + last.get());

@@ -25,9 +25,9 @@ final class DirectNetwork implements NodeNetwork {
   @Override
   public String properties(int id) {
     return """
-        listeners=PLAINTEXT://%s,CONTROLLER://%s
-        controller.quorum.bootstrap.servers=%s
-        """
+    listeners=PLAINTEXT://%s,CONTROLLER://%s
+    controller.quorum.bootstrap.servers=%s
+    """
         .formatted(clients(id), controller(id), controllers(count));
   }
 

@@ -92,16 +92,15 @@ class DynamicConfigsIT {
               "describe",
               "--status");
       assertThat(quorum.out()).containsPattern("LeaderId:\\s+1");
-      assertThatThrownBy(
-              () ->
-                  admin
-                      .updateFeatures(
-                          Map.of(
-                              "no.such.feature",
-                              new FeatureUpdate((short) 1, FeatureUpdate.UpgradeType.UPGRADE)),
-                          new UpdateFeaturesOptions())
-                      .all()
-                      .get())
+      assertThatThrownBy(() ->
+              admin
+                  .updateFeatures(
+                      Map.of(
+                          "no.such.feature",
+                          new FeatureUpdate((short) 1, FeatureUpdate.UpgradeType.UPGRADE)),
+                      new UpdateFeaturesOptions())
+                  .all()
+                  .get())
           .hasCauseInstanceOf(InvalidUpdateVersionException.class);
     }
   }
@@ -142,7 +141,7 @@ class DynamicConfigsIT {
     Map<String, Object> settings = Map.of("bootstrap.servers", broker.bootstrap());
     try (KafkaProducer<byte[], byte[]> producer =
         new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
-      var unused = producer.send(new ProducerRecord<>("t", new byte[bytes])).get();
+      var _ = producer.send(new ProducerRecord<>("t", new byte[bytes])).get();
     }
   }
 }

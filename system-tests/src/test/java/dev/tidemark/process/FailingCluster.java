@@ -16,16 +16,6 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * are on volumes of their own, so that the machine's disk use causes no finding.
  */
 final class FailingCluster implements AutoCloseable {
-  private static final String CONFIG =
-      """
-      log.dirs=%1$s/{id}-first,%1$s/{id}-second/logs
-      tidemark.http.listener=127.0.0.1:0
-      tidemark.replica.compare.interval.ms=500
-      tidemark.scrub.interval.ms=1000
-      broker.session.timeout.ms=9000
-      offsets.topic.num.partitions=6
-      transaction.state.log.num.partitions=1
-      """;
 
   private final SmallVolume shared;
   private final SmallVolume smallDisk;
@@ -43,7 +33,20 @@ final class FailingCluster implements AutoCloseable {
     try {
       Files.createSymbolicLink(shared.root().resolve("3-second"), smallDisk.root());
       return new FailingCluster(
-          shared, smallDisk, NodeCluster.start(3, CONFIG.formatted(shared.root())));
+          shared,
+          smallDisk,
+          NodeCluster.start(
+              3,
+              """
+              log.dirs=%1$s/{id}-first,%1$s/{id}-second/logs
+              tidemark.http.listener=127.0.0.1:0
+              tidemark.replica.compare.interval.ms=500
+              tidemark.scrub.interval.ms=1000
+              broker.session.timeout.ms=9000
+              offsets.topic.num.partitions=6
+              transaction.state.log.num.partitions=1
+              """
+                  .formatted(shared.root())));
     } catch (Throwable e) {
       try (shared;
           smallDisk) {

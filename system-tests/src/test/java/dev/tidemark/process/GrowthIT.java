@@ -207,18 +207,14 @@ class GrowthIT {
 
     Load(String topic) {
       task =
-          new FutureTask<>(
-              () -> {
-                for (int i = 0; !isFinished; i++) {
-                  RecordMetadata at =
-                      producer
-                          .send(new ProducerRecord<>(topic, "key-" + i, "x".repeat(10_000)))
-                          .get();
-                  assertThat(acknowledged.put(at.partition() + "@" + at.offset(), "key-" + i))
-                      .isNull();
-                }
-                return null;
-              });
+          new FutureTask<>(() -> {
+            for (int i = 0; !isFinished; i++) {
+              RecordMetadata at =
+                  producer.send(new ProducerRecord<>(topic, "key-" + i, "x".repeat(10_000))).get();
+              assertThat(acknowledged.put(at.partition() + "@" + at.offset(), "key-" + i)).isNull();
+            }
+            return null;
+          });
       new Thread(task, "load-" + topic).start();
     }
 

@@ -47,7 +47,7 @@ class LauncherIT {
     executable(
         tools.resolve("mvn"),
         "mkdir -p distribution/target/dist/lib && touch distribution/target/built && echo mvn \"$@\" >&2");
-    jdk = jdk("jdk", 21);
+    jdk = jdk("jdk", 26);
     executable(jdk.resolve("bin/javac"), "");
   }
 
@@ -106,7 +106,7 @@ class LauncherIT {
 
   @Test
   void javaHomePrecedesThePathAndThePathPrecedesTheNewestInstalledJdk() throws Exception {
-    Path onPath = jdk("on path", 18);
+    Path onPath = jdk("on path", 25);
     Path newest = jdk(".sdkman/candidates/java/newest", 99);
     Files.createDirectories(home.resolve("lib"));
     String path = tools + ":" + onPath.resolve("bin");
@@ -115,9 +115,9 @@ class LauncherIT {
     assertThat(run(Map.of("PATH", path)).out()).contains(onPath.toString());
     assertThat(run(Map.of()).out()).contains(newest.toString());
 
-    Path old = jdk("old", 11);
+    Path old = jdk("old", 24);
     Ran withAnOldOne = run(Map.of("JAVA_HOME", old.toString(), "PATH", path));
-    assertThat(withAnOldOne.err()).contains("JAVA_HOME=" + old + " is no JDK of at least 17");
+    assertThat(withAnOldOne.err()).contains("JAVA_HOME=" + old + " is no JDK of at least 25");
     assertThat(withAnOldOne.out()).contains(onPath.toString());
   }
 
@@ -149,7 +149,7 @@ class LauncherIT {
   }
 
   private String printsItsHome() {
-    return "echo '    java.home = %s\nopenjdk version \"21.0.1\"' >&2".formatted(jdk);
+    return "echo '    java.home = %s\nopenjdk version \"26.0.1\"' >&2".formatted(jdk);
   }
 
   /** As on macOS: sh is bash, readlink has no -f, and there is no /proc and no nproc. */

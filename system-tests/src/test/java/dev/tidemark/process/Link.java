@@ -107,7 +107,7 @@ final class Link {
     try {
       while (true) {
         Socket caller = socket.accept();
-        var unused = daemon(() -> connectToTarget(caller));
+        var _ = daemon(() -> connectToTarget(caller));
       }
     } catch (IOException e) {
       return; // closed
@@ -121,7 +121,7 @@ final class Link {
       Socket called = new Socket(to.getAddress(), to.getPort());
       caller.setTcpNoDelay(true);
       called.setTcpNoDelay(true);
-      var unused = daemon(() -> forward(called, caller, false));
+      var _ = daemon(() -> forward(called, caller, false));
       forward(caller, called, true);
     } catch (IOException e) {
       close(caller); // the target is not listening

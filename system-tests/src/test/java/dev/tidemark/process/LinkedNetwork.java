@@ -101,12 +101,12 @@ public final class LinkedNetwork implements NodeNetwork {
   @Override
   public String properties(int id) {
     return """
-        listeners=PLAINTEXT://%s,PEERS://%s:%d,CONTROLLER://%s:%d
-        advertised.listeners=PEERS://%s:%d,CONTROLLER://%s
-        listener.security.protocol.map=PLAINTEXT:PLAINTEXT,PEERS:PLAINTEXT,CONTROLLER:PLAINTEXT
-        inter.broker.listener.name=PEERS
-        controller.quorum.bootstrap.servers=%s
-        """
+    listeners=PLAINTEXT://%s,PEERS://%s:%d,CONTROLLER://%s:%d
+    advertised.listeners=PEERS://%s:%d,CONTROLLER://%s
+    listener.security.protocol.map=PLAINTEXT:PLAINTEXT,PEERS:PLAINTEXT,CONTROLLER:PLAINTEXT
+    inter.broker.listener.name=PEERS
+    controller.quorum.bootstrap.servers=%s
+    """
         .formatted(
             clients(id),
             HOST,

@@ -117,10 +117,9 @@ class LogDirMoveIT {
     Map<String, LogDirDescription> dirs =
         admin.describeLogDirs(List.of(1)).allDescriptions().get().get(1);
     return dirs.entrySet().stream()
-        .filter(
-            dir ->
-                dir.getValue().replicaInfos().containsKey(PARTITION)
-                    && !dir.getValue().replicaInfos().get(PARTITION).isFuture())
+        .filter(dir ->
+            dir.getValue().replicaInfos().containsKey(PARTITION)
+                && !dir.getValue().replicaInfos().get(PARTITION).isFuture())
         .map(Map.Entry::getKey)
         .findFirst()
         .orElse("in between");

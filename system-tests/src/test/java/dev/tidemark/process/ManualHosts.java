@@ -57,11 +57,10 @@ final class ManualHosts implements AutoCloseable {
   private String local(String text) {
     return ADDRESS
         .matcher(text)
-        .replaceAll(
-            one ->
-                "127.0.0.1:"
-                    + ports.get(
-                        2 * Integer.parseInt(one.group(1)) + Integer.parseInt(one.group(2)) - 4));
+        .replaceAll(one ->
+            "127.0.0.1:"
+                + ports.get(
+                    2 * Integer.parseInt(one.group(1)) + Integer.parseInt(one.group(2)) - 4));
   }
 
   /** The client addresses of all hosts, as an application would list them. */

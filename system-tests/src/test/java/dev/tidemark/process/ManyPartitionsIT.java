@@ -65,18 +65,17 @@ class ManyPartitionsIT {
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) {
       NewTopic topic = new NewTopic(TOPIC, PARTITIONS, (short) 1);
       long ms =
-          timeMs(
-              () -> {
-                admin.createTopics(List.of(topic)).all().get(60, TimeUnit.SECONDS);
-                List<TopicPartitionInfo> partitions =
-                    admin
-                        .describeTopics(List.of(TOPIC))
-                        .allTopicNames()
-                        .get(60, TimeUnit.SECONDS)
-                        .get(TOPIC)
-                        .partitions();
-                assertThat(partitions).hasSize(PARTITIONS).allMatch(p -> p.leader() != null);
-              });
+          timeMs(() -> {
+            admin.createTopics(List.of(topic)).all().get(60, TimeUnit.SECONDS);
+            List<TopicPartitionInfo> partitions =
+                admin
+                    .describeTopics(List.of(TOPIC))
+                    .allTopicNames()
+                    .get(60, TimeUnit.SECONDS)
+                    .get(TOPIC)
+                    .partitions();
+            assertThat(partitions).hasSize(PARTITIONS).allMatch(p -> p.leader() != null);
+          });
       report("created and led", ms);
     }
   }
@@ -89,20 +88,19 @@ class ManyPartitionsIT {
       producer.partitionsFor(TOPIC);
       byte[] value = "v".getBytes(StandardCharsets.UTF_8);
       long ms =
-          timeMs(
-              () -> {
-                for (int i = 0; i < PARTITIONS; i++) {
-                  Object unused =
-                      producer.send(
-                          new ProducerRecord<>(TOPIC, i, null, value),
-                          (metadata, failure) -> {
-                            if (failure == null) {
-                              acknowledged.incrementAndGet();
-                            }
-                          });
-                }
-                producer.flush();
-              });
+          timeMs(() -> {
+            for (int i = 0; i < PARTITIONS; i++) {
+              Object _ =
+                  producer.send(
+                      new ProducerRecord<>(TOPIC, i, null, value),
+                      (metadata, failure) -> {
+                        if (failure == null) {
+                          acknowledged.incrementAndGet();
+                        }
+                      });
+            }
+            producer.flush();
+          });
       report("a record in each", ms);
     }
     assertThat(acknowledged.get()).isEqualTo(PARTITIONS);

@@ -159,11 +159,10 @@ public final class NodeCluster implements AutoCloseable {
                 "--add-scram",
                 TestSecurity.scramOption(TestSecurity.USER)));
       }
-      formats.add(
-          () -> {
-            node.format(options);
-            return true;
-          });
+      formats.add(() -> {
+        node.format(options);
+        return true;
+      });
     }
     Together.call(formats);
     return nodes;
@@ -172,9 +171,14 @@ public final class NodeCluster implements AutoCloseable {
   /** Starts empty nodes, which form a cluster by their addresses. */
   static NodeCluster form(int count, NodeNetwork network, String more, Installation installation)
       throws Exception {
-    String form = "controller.quorum.bootstrap.servers=\ntidemark.form=%s\n";
+
     List<NodeUnderTest> nodes =
-        newNodes(count, network, form.formatted(network.controllers(count)) + more);
+        newNodes(
+            count,
+            network,
+            "controller.quorum.bootstrap.servers=\ntidemark.form=%s\n"
+                    .formatted(network.controllers(count))
+                + more);
     nodes.forEach(node -> node.install(installation));
     return startFormatted(nodes, network, null);
   }

@@ -165,7 +165,7 @@ class OutageIT {
       for (String topic : TOPICS) {
         cluster.awaitInSync(topic);
         for (int i = 0; i < RECORDS; i++) {
-          var unused = producer.send(new ProducerRecord<>(topic, "record " + i));
+          var _ = producer.send(new ProducerRecord<>(topic, "record " + i));
         }
       }
     }

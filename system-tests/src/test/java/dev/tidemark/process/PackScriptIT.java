@@ -29,7 +29,7 @@ class PackScriptIT {
     Files.writeString(Files.createDirectories(target.resolve("dist/lib")).resolve("a b.jar"), "a");
     script(
         Files.createDirectories(target.resolve("dist/bin")).resolve("tidemark"),
-        "echo $$ > \"${0%/*}/../lib/tidemark-17.jsa\"");
+        "echo $$ > \"${0%/*}/../lib/tidemark-25.aot\"");
   }
 
   @Test
@@ -52,7 +52,7 @@ class PackScriptIT {
   void neitherTheClassArchiveNorTheFilesModesAndTimesChangeTheTarball() throws Exception {
     pack().requireSuccess();
     byte[] first = Files.readAllBytes(target.resolve(ARCHIVE));
-    assertThat(target.resolve("dist/lib/tidemark-17.jsa")).as("a checkout's archive").exists();
+    assertThat(target.resolve("dist/lib/tidemark-25.aot")).as("a checkout's archive").exists();
 
     Path jar = Files.writeString(target.resolve("dist/lib/a b.jar"), "a");
     Files.setPosixFilePermissions(jar, PosixFilePermissions.fromString("rw-rw----"));

@@ -53,8 +53,7 @@ final class PipelinedConnection implements AutoCloseable {
     byte[] frame = new byte[in.readInt()];
     in.readFully(frame);
     ByteBuffer response = ByteBuffer.wrap(frame);
-    ResponseHeader unused =
-        ResponseHeader.parse(response, api.responseHeaderVersion((short) version));
+    ResponseHeader _ = ResponseHeader.parse(response, api.responseHeaderVersion((short) version));
     return (T)
         AbstractResponse.parseResponse(api, new ByteBufferAccessor(response), (short) version)
             .data();

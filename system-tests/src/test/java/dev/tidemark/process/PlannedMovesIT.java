@@ -85,7 +85,7 @@ class PlannedMovesIT {
       for (int next = 0; !stopping; next++) {
         int value = next;
         inFlight.acquireUninterruptibly();
-        var unused =
+        var _ =
             producer.send(
                 new ProducerRecord<>(TOPIC, value % PARTITIONS, null, "" + value),
                 (metadata, failure) -> {

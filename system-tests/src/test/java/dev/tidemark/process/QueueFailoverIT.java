@@ -100,11 +100,10 @@ class QueueFailoverIT {
     assertThat(deadLetters).containsAll(written.stream().filter(QueueWorker::isBad).toList());
     assertThat(acceptedAtMs)
         .hasSizeGreaterThan(jobs / 2)
-        .allSatisfy(
-            (job, atMs) ->
-                assertThat(lastPollAtMs.get(job))
-                    .as("the last delivery of " + job)
-                    .isLessThanOrEqualTo(atMs));
+        .allSatisfy((job, atMs) ->
+            assertThat(lastPollAtMs.get(job))
+                .as("the last delivery of " + job)
+                .isLessThanOrEqualTo(atMs));
     System.out.printf("%d kills, %d jobs, %d dead letters%n", KILLS, jobs, deadLetters.size());
   }
 
@@ -137,11 +136,10 @@ class QueueFailoverIT {
             Map.of(
                 new ConfigResource(ConfigResource.Type.GROUP, GROUP),
                 configs.entrySet().stream()
-                    .map(
-                        one ->
-                            new AlterConfigOp(
-                                new ConfigEntry(one.getKey(), one.getValue()),
-                                AlterConfigOp.OpType.SET))
+                    .map(one ->
+                        new AlterConfigOp(
+                            new ConfigEntry(one.getKey(), one.getValue()),
+                            AlterConfigOp.OpType.SET))
                     .toList()))
         .all()
         .get();
@@ -178,7 +176,7 @@ class QueueFailoverIT {
   private void send() {
     for (int i = 0; i < JOBS_PER_STEP; i++) {
       String job = String.valueOf(jobs++);
-      var unused =
+      var _ =
           producer.send(
               new ProducerRecord<>("jobs", i % 3, null, job),
               (metadata, failure) -> {
@@ -223,18 +221,17 @@ class QueueFailoverIT {
             .start();
     workers.add(worker);
     Thread reader =
-        new Thread(
-            () -> {
-              try (BufferedReader lines = worker.inputReader(UTF_8)) {
-                lines
-                    .lines()
-                    .map(line -> line.split(" ", -1))
-                    .filter(words -> words.length == 4)
-                    .forEach(this::onReport);
-              } catch (IOException | UncheckedIOException e) {
-                // The worker was killed.
-              }
-            });
+        new Thread(() -> {
+          try (BufferedReader lines = worker.inputReader(UTF_8)) {
+            lines
+                .lines()
+                .map(line -> line.split(" ", -1))
+                .filter(words -> words.length == 4)
+                .forEach(this::onReport);
+          } catch (IOException | UncheckedIOException e) {
+            // The worker was killed.
+          }
+        });
     reader.setDaemon(true);
     reader.start();
   }

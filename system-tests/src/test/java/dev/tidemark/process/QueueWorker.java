@@ -62,11 +62,10 @@ final class QueueWorker {
     }
     consumer
         .commitSync()
-        .forEach(
-            (partition, failure) ->
-                accepted.stream()
-                    .filter(job -> failure.isEmpty() && job.partition() == partition.partition())
-                    .forEach(job -> report("accepted", job, System.currentTimeMillis())));
+        .forEach((partition, failure) ->
+            accepted.stream()
+                .filter(job -> failure.isEmpty() && job.partition() == partition.partition())
+                .forEach(job -> report("accepted", job, System.currentTimeMillis())));
   }
 
   private static void report(String event, ConsumerRecord<String, String> job, long atMs) {

@@ -113,12 +113,11 @@ final class QuorumVoterProcess implements MetadataLog.Listener {
             List.of(),
             Map.of(),
             new ListedControllers(List.of(), List.of()));
-    onShard(
-        () -> {
-          RaftMetadataLog started = new RaftMetadataLog(dir(), settings, shard, dialer);
-          log = started;
-          started.start(this);
-        });
+    onShard(() -> {
+      RaftMetadataLog started = new RaftMetadataLog(dir(), settings, shard, dialer);
+      log = started;
+      started.start(this);
+    });
     listener.accept();
   }
 
@@ -128,29 +127,27 @@ final class QuorumVoterProcess implements MetadataLog.Listener {
 
   private void onShard(Event event) throws Exception {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
-    shard.execute(
-        () -> {
-          try {
-            event.run();
-            done.complete(true);
-          } catch (Throwable e) {
-            done.completeExceptionally(e);
-          }
-        });
+    shard.execute(() -> {
+      try {
+        event.run();
+        done.complete(true);
+      } catch (Throwable e) {
+        done.completeExceptionally(e);
+      }
+    });
     done.get(20, TimeUnit.SECONDS);
   }
 
   void append(String topic) throws Exception {
-    onShard(
-        () ->
-            log.append(
-                List.of(
-                    new ApiMessageAndVersion(
-                        new TopicRecord().setName(topic).setTopicId(new Uuid(0, topic.hashCode())),
-                        (short) 0)),
-                Reply.of(
-                    lastOffset -> heard.add("committed " + topic),
-                    cause -> heard.add("not committed " + topic + ": " + cause))));
+    onShard(() ->
+        log.append(
+            List.of(
+                new ApiMessageAndVersion(
+                    new TopicRecord().setName(topic).setTopicId(new Uuid(0, topic.hashCode())),
+                    (short) 0)),
+            Reply.of(
+                lastOffset -> heard.add("committed " + topic),
+                cause -> heard.add("not committed " + topic + ": " + cause))));
   }
 
   @Override

@@ -245,16 +245,10 @@ class RecordBrowserIT {
               .contains("kept-0");
         });
     assertThat(keysBothWays("compacted"))
-        .allSatisfy(
-            keys ->
-                assertThat(keys)
-                    .startsWith(
-                        "kept-0",
-                        "kept-10000",
-                        "kept-20000",
-                        "kept-30000",
-                        "kept-40000",
-                        "replaced"));
+        .allSatisfy(keys ->
+            assertThat(keys)
+                .startsWith(
+                    "kept-0", "kept-10000", "kept-20000", "kept-30000", "kept-40000", "replaced"));
   }
 
   @Test

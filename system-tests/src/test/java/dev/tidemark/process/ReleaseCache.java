@@ -58,6 +58,7 @@ record ReleaseCache(Path checkout, Path directory) {
         "mvn",
         "-q",
         "-B",
+        "-Daether.remoteRepositoryFilter.prefixes=false",
         "-pl",
         release.tarballModule,
         "-am",

@@ -160,13 +160,11 @@ class ResourceLimitsIT {
                 .put("TIDEMARK_JVM_OPTS", "-Dorg.xerial.snappy.tempdir=/nonexistent"));
     create(1, Map.of());
 
-    assertThatThrownBy(
-            () ->
-                produce(
-                    1,
-                    "v",
-                    Map.of(
-                        "compression.type", "snappy", "retries", 0, "enable.idempotence", false)))
+    assertThatThrownBy(() ->
+            produce(
+                1,
+                "v",
+                Map.of("compression.type", "snappy", "retries", 0, "enable.idempotence", false)))
         .hasCauseInstanceOf(KafkaStorageException.class)
         .hasMessageContaining("snappy");
     assertThat(node.log()).contains("snappy", "java.io.tmpdir");

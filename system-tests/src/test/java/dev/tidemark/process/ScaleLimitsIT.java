@@ -246,7 +246,7 @@ class ScaleLimitsIT {
     var init = new InitProducerIdRequestData().setTransactionalId(null);
     List<Long> ids = new ArrayList<>();
     for (int i = 0; i < 2 * count / WINDOW && ids.size() < count; i++) {
-      client.<InitProducerIdResponseData>callAll(window(unused -> init), 1).stream()
+      client.<InitProducerIdResponseData>callAll(window(_ -> init), 1).stream()
           .filter(response -> response.errorCode() == 0)
           .forEach(response -> ids.add(response.producerId()));
     }

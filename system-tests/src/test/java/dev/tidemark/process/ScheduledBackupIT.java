@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -104,7 +105,7 @@ class ScheduledBackupIT {
       return List.of("one that has just ended");
     }
     names.removeIf(name -> !name.matches(".*(eventpoll|/backups/).*|(kafka|pool|tidemark)-.*"));
-    return names;
+    return Collections.unmodifiableList(names);
   }
 
   @Test

@@ -95,16 +95,14 @@ class SchemaClientsIT {
     Map<String, String> read = runClients(nodes, "read");
 
     List<String> shown = new ArrayList<>();
-    WRITERS.forEach(
-        (topic, writers) -> {
-          for (String id :
-              writers.stream().flatMap(one -> Stream.of(one + "-1", one + "-2")).toList()) {
-            writers.forEach(
-                reader ->
-                    assertThat(read.get(reader).lines()).as(reader).contains(topic + " " + id));
-            shown.add(topic + ":" + id);
-          }
-        });
+    WRITERS.forEach((topic, writers) -> {
+      for (String id :
+          writers.stream().flatMap(one -> Stream.of(one + "-1", one + "-2")).toList()) {
+        writers.forEach(
+            reader -> assertThat(read.get(reader).lines()).as(reader).contains(topic + " " + id));
+        shown.add(topic + ":" + id);
+      }
+    });
     shown.addAll(
         0,
         List.of(
@@ -143,13 +141,12 @@ class SchemaClientsIT {
               .toArray(String[]::new);
       running.put(
           client,
-          threads.submit(
-              () ->
-                  OtherClientsIT.run(
-                      cluster.bootstrap(),
-                      isPython ? "schemas_with_python.py" : "schemas_with_node.cjs",
-                      "",
-                      args)));
+          threads.submit(() ->
+              OtherClientsIT.run(
+                  cluster.bootstrap(),
+                  isPython ? "schemas_with_python.py" : "schemas_with_node.cjs",
+                  "",
+                  args)));
     }
     Map<String, String> outputs = new HashMap<>();
     for (var client : running.entrySet()) {
@@ -249,10 +246,8 @@ class SchemaClientsIT {
     assertThatThrownBy(() -> app.byId(secret)).hasMessageContaining("needs Describe");
     assertThatThrownBy(() -> register(app, "salaries-value", "\"int\""))
         .hasMessageContaining("acl add --principal");
-    assertThatThrownBy(
-            () ->
-                app.send(
-                    "PUT", "/config/shop-value", JsonText.object().put("compatibility", "NONE")))
+    assertThatThrownBy(() ->
+            app.send("PUT", "/config/shop-value", JsonText.object().put("compatibility", "NONE")))
         .hasMessageContaining("ALTER_CONFIGS");
     assertThat(
             cluster

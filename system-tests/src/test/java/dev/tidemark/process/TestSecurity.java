@@ -51,23 +51,23 @@ public record TestSecurity(Path directory) {
    */
   String nodeConfigs() {
     return """
-        listener.security.protocol.map=PLAINTEXT:SASL_SSL,PEERS:SASL_SSL,CONTROLLER:SSL
-        security.inter.broker.protocol=SASL_SSL
-        ssl.keystore.type=PEM
-        ssl.keystore.location=%1$s/node-{id}.pem
-        ssl.truststore.type=PEM
-        ssl.truststore.location=%1$s/ca.pem
-        listener.name.controller.ssl.client.auth=required
-        tidemark.http.ssl.enable=true
-        sasl.enabled.mechanisms=SCRAM-SHA-512
-        sasl.mechanism.inter.broker.protocol=SCRAM-SHA-512
-        listener.name.plaintext.scram-sha-512.sasl.jaas.config=%2$s
-        listener.name.plaintext.sasl.enabled.mechanisms=SCRAM-SHA-512,PLAIN
-        listener.name.plaintext.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required user_app="%3$s";
-        listener.name.peers.scram-sha-512.sasl.jaas.config=%2$s
-        authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
-        super.users=User:CN=node-1;User:CN=node-2;User:CN=node-3;User:admin
-        """
+    listener.security.protocol.map=PLAINTEXT:SASL_SSL,PEERS:SASL_SSL,CONTROLLER:SSL
+    security.inter.broker.protocol=SASL_SSL
+    ssl.keystore.type=PEM
+    ssl.keystore.location=%1$s/node-{id}.pem
+    ssl.truststore.type=PEM
+    ssl.truststore.location=%1$s/ca.pem
+    listener.name.controller.ssl.client.auth=required
+    tidemark.http.ssl.enable=true
+    sasl.enabled.mechanisms=SCRAM-SHA-512
+    sasl.mechanism.inter.broker.protocol=SCRAM-SHA-512
+    listener.name.plaintext.scram-sha-512.sasl.jaas.config=%2$s
+    listener.name.plaintext.sasl.enabled.mechanisms=SCRAM-SHA-512,PLAIN
+    listener.name.plaintext.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required user_app="%3$s";
+    listener.name.peers.scram-sha-512.sasl.jaas.config=%2$s
+    authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+    super.users=User:CN=node-1;User:CN=node-2;User:CN=node-3;User:admin
+    """
         .formatted(directory, login(ADMIN), password(USER));
   }
 

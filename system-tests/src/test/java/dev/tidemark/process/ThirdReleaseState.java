@@ -51,11 +51,11 @@ record ThirdReleaseState(String bootstrap, String source) {
 
   static String config(Path linkFiles) {
     return """
-        tidemark.journal.bytes=4194304
-        share.coordinator.state.topic.num.partitions=1
-        log.cleaner.backoff.ms=100
-        tidemark.link.config.dir=%s
-        """
+    tidemark.journal.bytes=4194304
+    share.coordinator.state.topic.num.partitions=1
+    log.cleaner.backoff.ms=100
+    tidemark.link.config.dir=%s
+    """
         .formatted(linkFiles);
   }
 

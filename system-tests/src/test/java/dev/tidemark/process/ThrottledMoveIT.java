@@ -79,7 +79,7 @@ class ThrottledMoveIT {
             new StringSerializer(),
             new ByteArraySerializer())) {
       for (int i = 0; i < RECORDS; i++) {
-        var unused =
+        var _ =
             producer.send(new ProducerRecord<>("heavy", 0, "key", new byte[RECORD_BYTES])).get();
       }
     }

@@ -48,15 +48,15 @@ final class TieredCluster implements AutoCloseable {
     Path keys = Installation.get().newDirectory("bucket").resolve("keys");
     Files.writeString(keys, Files.readString(store.keyFile(SeaweedFs.KEY_ID, SeaweedFs.SECRET)));
     return """
-        tidemark.remote.url=%s
-        tidemark.remote.endpoint=%s
-        tidemark.remote.key.file=%s
-        tidemark.remote.object.bytes=524288
-        tidemark.remote.delete.delay.ms=0
-        remote.log.manager.task.interval.ms=%d
-        log.retention.check.interval.ms=300
-        tidemark.http.listener=127.0.0.1:0
-        """
+    tidemark.remote.url=%s
+    tidemark.remote.endpoint=%s
+    tidemark.remote.key.file=%s
+    tidemark.remote.object.bytes=524288
+    tidemark.remote.delete.delay.ms=0
+    remote.log.manager.task.interval.ms=%d
+    log.retention.check.interval.ms=300
+    tidemark.http.listener=127.0.0.1:0
+    """
         .formatted(store.url(prefix), store.endpoint(), keys, TASK_INTERVAL_MS);
   }
 

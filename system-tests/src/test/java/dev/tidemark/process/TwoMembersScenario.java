@@ -117,7 +117,7 @@ public final class TwoMembersScenario implements Consumer<String[]> {
         new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
       for (int i = 0; i < RECORDS; i++) {
         String value = prefix + " " + i;
-        Object unused = producer.send(new ProducerRecord<>(topic, i % PARTITIONS, null, value));
+        Object _ = producer.send(new ProducerRecord<>(topic, i % PARTITIONS, null, value));
         written.add(value);
       }
       producer.flush();

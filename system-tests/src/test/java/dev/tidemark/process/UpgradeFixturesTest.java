@@ -187,10 +187,8 @@ class UpgradeFixturesTest {
   /** Every election appends a marker to a majority partition, so a restart moves its end. */
   private static List<String> withoutMajorityEnd(List<String> contents) {
     return contents.stream()
-        .map(
-            line ->
-                line.replaceFirst(
-                    "^(offsets " + SecondReleaseState.MAJORITY + "-0 \\d+) \\d+$", "$1"))
+        .map(line ->
+            line.replaceFirst("^(offsets " + SecondReleaseState.MAJORITY + "-0 \\d+) \\d+$", "$1"))
         .toList();
   }
 
@@ -245,7 +243,7 @@ class UpgradeFixturesTest {
         var consumer = SecondReleaseState.committedReader(bootstrap)) {
       producer.initTransactions();
       producer.beginTransaction();
-      var unused = producer.send(new ProducerRecord<>(partition.topic(), 0, "key", "committed"));
+      var _ = producer.send(new ProducerRecord<>(partition.topic(), 0, "key", "committed"));
       producer.commitTransaction();
       consumer.assign(List.of(partition));
       consumer.seek(partition, 0);

@@ -172,7 +172,7 @@ class VerifyIT {
       for (int i = 0; i < 1_000_000 && !stopping.get(); i++) {
         for (String topic : List.of("short", "keyed")) {
           String value = i % 5 == 0 ? null : "v".repeat(200);
-          var unused = producer.send(new ProducerRecord<>(topic, "k" + i % 17, value));
+          var _ = producer.send(new ProducerRecord<>(topic, "k" + i % 17, value));
         }
         if (i % 3 == 0) {
           producer.flush();

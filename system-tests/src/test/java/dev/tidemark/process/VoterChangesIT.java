@@ -108,10 +108,8 @@ class VoterChangesIT {
           return now.leaderId() != active.id()
               && now.highWatermark() > 0
               && now.observers().stream()
-                  .anyMatch(
-                      node ->
-                          node.replicaId() == active.id()
-                              && node.lastCaughtUpTimestamp().isPresent());
+                  .anyMatch(node ->
+                      node.replicaId() == active.id() && node.lastCaughtUpTimestamp().isPresent());
         });
     assertThat(quorum().voters()).hasSize(2);
 

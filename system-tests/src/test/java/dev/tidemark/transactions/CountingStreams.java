@@ -35,11 +35,10 @@ public final class CountingStreams implements AutoCloseable {
     config.put("statestore.cache.max.bytes", 0);
     config.put("state.dir", stateDirectory.toString());
     streams = new KafkaStreams(topology.build(), config);
-    streams.setUncaughtExceptionHandler(
-        cause -> {
-          failure = cause;
-          return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
-        });
+    streams.setUncaughtExceptionHandler(cause -> {
+      failure = cause;
+      return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
+    });
     streams.start();
   }
 

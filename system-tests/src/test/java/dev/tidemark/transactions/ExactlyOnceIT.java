@@ -254,11 +254,10 @@ class ExactlyOnceIT {
     await("the end of the outputs", this::isAtTheEnd);
     Collector<String, ?, Map<String, List<String>>> byKey =
         Collectors.groupingBy(value -> value.substring(0, value.indexOf('=')));
-    read.forEach(
-        (topic, values) ->
-            assertThat(values.stream().collect(byKey))
-                .as(topic)
-                .isEqualTo(written.stream().collect(byKey)));
+    read.forEach((topic, values) ->
+        assertThat(values.stream().collect(byKey))
+            .as(topic)
+            .isEqualTo(written.stream().collect(byKey)));
     System.out.printf(
         "%d records, exactly once in %s, through %d kills%n", written.size(), OUTPUTS, KILLS);
   }

@@ -34,7 +34,7 @@ final class SpringCopier implements AutoCloseable {
         (BatchMessageListener<String, String>)
             records -> {
               for (ConsumerRecord<String, String> record : records) {
-                var unused = template.send(target, record.key(), record.value());
+                var _ = template.send(target, record.key(), record.value());
               }
               if (transactions.incrementAndGet() % 7 == 0) {
                 template.flush();

@@ -52,7 +52,7 @@ public final class ClientRequests {
           "%s requests cannot be selected by partition, only %s can; remove about(...)"
               .formatted(filter.api(), String.join(", ", WITH_PARTITIONS)));
     }
-    PartitionState unused = cluster.state(topic, partition); // rejects an unknown partition
+    PartitionState _ = cluster.state(topic, partition); // rejects an unknown partition
     return new ClientRequests(
         cluster,
         disruptions,

@@ -65,12 +65,11 @@ public final class ClusterAssert {
       }
     }
     List<@Nullable Object> missing = new ArrayList<>();
-    locations.forEach(
-        (value, found) -> {
-          if (found.isEmpty()) {
-            missing.add(value);
-          }
-        });
+    locations.forEach((value, found) -> {
+      if (found.isEmpty()) {
+        missing.add(value);
+      }
+    });
     locations.values().removeIf(found -> found.size() < 2);
     if (!missing.isEmpty() || !locations.isEmpty()) {
       throw new AssertionError(

@@ -126,11 +126,10 @@ final class ClusterNodes {
       List<Future<?>> starts = new ArrayList<>();
       for (Member member : members) {
         starts.add(
-            threads.submit(
-                () -> {
-                  member.start(engine, awaitedBrokers, transactionalClients::put);
-                  return null;
-                }));
+            threads.submit(() -> {
+              member.start(engine, awaitedBrokers, transactionalClients::put);
+              return null;
+            }));
       }
       for (Future<?> start : starts) {
         start.get();
@@ -139,7 +138,7 @@ final class ClusterNodes {
       throw failure(e.getCause());
     } finally {
       threads.shutdownNow(); // after a failure, interrupts the other starts
-      boolean unused = threads.awaitTermination(ABORT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      boolean _ = threads.awaitTermination(ABORT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
   }
 
@@ -179,11 +178,10 @@ final class ClusterNodes {
     return all().stream()
         .filter(member -> member.id() == id)
         .findAny()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "there is no broker %d; the cluster has %s, and the controllers %s"
-                        .formatted(id, brokers.keySet(), ids(controllers()))));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "there is no broker %d; the cluster has %s, and the controllers %s"
+                    .formatted(id, brokers.keySet(), ids(controllers()))));
   }
 
   static List<Integer> ids(List<Member> members) {

@@ -16,12 +16,11 @@ record ClusterReset(
   }
 
   void run(List<Clients> clients) {
-    cluster.run(
-        () -> {
-          disruptions.heal();
-          disruptions.endHistories();
-          lifecycle.startStopped();
-        });
+    cluster.run(() -> {
+      disruptions.heal();
+      disruptions.endHistories();
+      lifecycle.startStopped();
+    });
     int unusedId = cluster.activeController();
     List<Runnable> resumes = clients.stream().map(Clients::pause).toList();
     // Other clients' requests wait, since they would create their topics again at once.
@@ -37,14 +36,13 @@ record ClusterReset(
 
   private void clear() {
     Set<String> deleted = new HashSet<>();
-    cluster.run(
-        () -> {
-          deleteTopics(nodes.any(), deleted);
-          nodes.removeAddedBrokers();
-          nodes.transactionalClients().clear();
-        });
+    cluster.run(() -> {
+      deleteTopics(nodes.any(), deleted);
+      nodes.removeAddedBrokers();
+      nodes.transactionalClients().clear();
+    });
     for (Member broker : nodes.brokers()) {
-      Set<String> unused =
+      Set<String> _ =
           cluster.waitFor(
               () -> cluster.call(() -> deleteTopics(cluster.node(broker.id()), deleted)),
               Set::isEmpty,

@@ -18,12 +18,11 @@ public final class ConsumerGroup {
 
   /** Returns the current state; {@code Dead} and without members if the group does not exist. */
   public GroupState state() {
-    return cluster.call(
-        () -> {
-          EngineNode coordinator = view.coordinator(groupId);
-          GroupState state = coordinator == null ? null : coordinator.group(groupId);
-          return state == null ? new GroupState(groupId, "Dead", List.of()) : state;
-        });
+    return cluster.call(() -> {
+      EngineNode coordinator = view.coordinator(groupId);
+      GroupState state = coordinator == null ? null : coordinator.group(groupId);
+      return state == null ? new GroupState(groupId, "Dead", List.of()) : state;
+    });
   }
 
   /**
@@ -48,7 +47,7 @@ public final class ConsumerGroup {
    * transaction are ignored.
    */
   public long committedOffset(String topic, int partition) {
-    PartitionState unused = cluster.state(topic, partition); // rejects an unknown partition
+    PartitionState _ = cluster.state(topic, partition); // rejects an unknown partition
     cluster.transactions().awaitMarkers();
     int coordinator = coordinator();
     return cluster.call(() -> cluster.node(coordinator).committedOffset(groupId, topic, partition));
@@ -66,18 +65,16 @@ public final class ConsumerGroup {
         current.members().stream()
             .filter(one -> one.memberId().equals(member) || one.clientId().equals(member))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "%s is not a member of group %s; its members are %s"
-                            .formatted(member, groupId, current.members())));
-    cluster.run(
-        () -> {
-          EngineNode coordinator = view.coordinator(groupId);
-          if (coordinator != null) {
-            coordinator.removeMember(groupId, found.memberId());
-          }
-        });
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "%s is not a member of group %s; its members are %s"
+                        .formatted(member, groupId, current.members())));
+    cluster.run(() -> {
+      EngineNode coordinator = view.coordinator(groupId);
+      if (coordinator != null) {
+        coordinator.removeMember(groupId, found.memberId());
+      }
+    });
   }
 
   /**
@@ -98,14 +95,13 @@ public final class ConsumerGroup {
           "group %s has no members to rebalance; let a consumer subscribe and poll first"
               .formatted(groupId));
     }
-    cluster.run(
-        () -> {
-          EngineNode coordinator = view.coordinator(groupId);
-          if (coordinator == null) {
-            throw new IllegalStateException(
-                "group %s has just lost its coordinator; await its state first".formatted(groupId));
-          }
-          coordinator.rebalance(groupId);
-        });
+    cluster.run(() -> {
+      EngineNode coordinator = view.coordinator(groupId);
+      if (coordinator == null) {
+        throw new IllegalStateException(
+            "group %s has just lost its coordinator; await its state first".formatted(groupId));
+      }
+      coordinator.rebalance(groupId);
+    });
   }
 }

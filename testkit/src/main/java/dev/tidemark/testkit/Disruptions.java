@@ -80,7 +80,7 @@ final class Disruptions {
 
   void countHeldMarkers() throws IOException {
     for (MarkerHold hold : markerHolds) {
-      int unused = hold.count();
+      int _ = hold.count();
     }
   }
 

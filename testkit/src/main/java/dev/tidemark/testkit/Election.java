@@ -30,12 +30,11 @@ final class Election {
     }
     List<Integer> order = new ArrayList<>(List.of(broker));
     state.assigned().stream().filter(other -> other != broker).forEach(order::add);
-    cluster.run(
-        () -> {
-          nodes.any().reorderReplicas(topic, partition, order);
-          nodes.any().elect(topic, partition, false);
-        });
-    PartitionState unused = cluster.await(topic, partition, current -> current.leader() == broker);
+    cluster.run(() -> {
+      nodes.any().reorderReplicas(topic, partition, order);
+      nodes.any().elect(topic, partition, false);
+    });
+    PartitionState _ = cluster.await(topic, partition, current -> current.leader() == broker);
   }
 
   /** Runs an unclean election, once the controller has removed the last leader. */
@@ -46,7 +45,7 @@ final class Election {
           "broker %d leads %s-%d; an unclean election is for partitions without a leader, so kill it first"
               .formatted(state.leader(), topic, partition));
     }
-    int unused =
+    int _ =
         cluster.waitFor(
             () -> cluster.call(() -> view.electedLeader(topic, partition)),
             leader -> leader == PartitionState.NOBODY,

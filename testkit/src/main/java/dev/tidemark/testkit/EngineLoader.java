@@ -119,7 +119,7 @@ final class EngineLoader extends ClassLoader {
   void defineIfAbsent(String name, byte[] code) {
     synchronized (getClassLoadingLock(name)) {
       if (findLoadedClass(name) == null) {
-        Class<?> unused = defineClass(name, code, 0, code.length);
+        Class<?> _ = defineClass(name, code, 0, code.length);
       }
     }
   }

@@ -30,7 +30,7 @@ public final class Fault implements AutoCloseable {
    * @throws AssertionError on timeout
    */
   public Fault await(int times) {
-    int unused = cluster.waitFor(this::times, seen -> seen >= times, "the fault in which " + this);
+    int _ = cluster.waitFor(this::times, seen -> seen >= times, "the fault in which " + this);
     return this;
   }
 

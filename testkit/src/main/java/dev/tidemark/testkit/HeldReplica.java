@@ -19,7 +19,7 @@ final class HeldReplica {
           "broker %d is the leader of %s-%d, not a follower; its followers are %s"
               .formatted(follower, topic, partition, state.followers()));
     }
-    ReplicaState unused = state.replica(follower);
+    ReplicaState _ = state.replica(follower);
   }
 
   void hold(boolean holds) {

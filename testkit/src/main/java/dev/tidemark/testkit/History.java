@@ -74,13 +74,12 @@ public final class History implements AutoCloseable {
   public List<Write> gone() {
     List<Write> gone = new ArrayList<>();
     byPartition()
-        .forEach(
-            (partition, acked) -> {
-              Map<Long, RecordContent> found = byOffset(log(partition).records());
-              acked.stream()
-                  .filter(write -> !contentOf(write).equals(found.get(write.offset())))
-                  .forEach(gone::add);
-            });
+        .forEach((partition, acked) -> {
+          Map<Long, RecordContent> found = byOffset(log(partition).records());
+          acked.stream()
+              .filter(write -> !contentOf(write).equals(found.get(write.offset())))
+              .forEach(gone::add);
+        });
     return List.copyOf(gone);
   }
 
@@ -92,23 +91,22 @@ public final class History implements AutoCloseable {
   public List<Write> repeated() {
     List<Write> repeated = new ArrayList<>();
     byPartition()
-        .forEach(
-            (partition, acked) -> {
-              LeaderLog log = log(partition);
-              Map<Long, RecordContent> aborted = byOffset(log.aborted());
-              Map<Long, RecordContent> found = byOffset(log.records());
-              found.keySet().removeAll(aborted.keySet());
-              acked.forEach(write -> found.remove(write.offset(), contentOf(write)));
-              // An application's retry may carry other headers, such as a new trace id.
-              Set<RecordContent> others =
-                  found.values().stream()
-                      .map(RecordContent::withoutHeaders)
-                      .collect(Collectors.toSet());
-              acked.stream()
-                  .filter(write -> !contentOf(write).equals(aborted.get(write.offset())))
-                  .filter(write -> others.contains(contentOf(write).withoutHeaders()))
-                  .forEach(repeated::add);
-            });
+        .forEach((partition, acked) -> {
+          LeaderLog log = log(partition);
+          Map<Long, RecordContent> aborted = byOffset(log.aborted());
+          Map<Long, RecordContent> found = byOffset(log.records());
+          found.keySet().removeAll(aborted.keySet());
+          acked.forEach(write -> found.remove(write.offset(), contentOf(write)));
+          // An application's retry may carry other headers, such as a new trace id.
+          Set<RecordContent> others =
+              found.values().stream()
+                  .map(RecordContent::withoutHeaders)
+                  .collect(Collectors.toSet());
+          acked.stream()
+              .filter(write -> !contentOf(write).equals(aborted.get(write.offset())))
+              .filter(write -> others.contains(contentOf(write).withoutHeaders()))
+              .forEach(repeated::add);
+        });
     return List.copyOf(repeated);
   }
 
@@ -119,13 +117,12 @@ public final class History implements AutoCloseable {
   public List<Write> aborted() {
     List<Write> aborted = new ArrayList<>();
     byPartition()
-        .forEach(
-            (partition, acked) -> {
-              Map<Long, RecordContent> found = byOffset(log(partition).aborted());
-              acked.stream()
-                  .filter(write -> contentOf(write).equals(found.get(write.offset())))
-                  .forEach(aborted::add);
-            });
+        .forEach((partition, acked) -> {
+          Map<Long, RecordContent> found = byOffset(log(partition).aborted());
+          acked.stream()
+              .filter(write -> contentOf(write).equals(found.get(write.offset())))
+              .forEach(aborted::add);
+        });
     return List.copyOf(aborted);
   }
 
@@ -143,8 +140,7 @@ public final class History implements AutoCloseable {
    * leader's records above the high watermark would look lost.
    */
   private LeaderLog log(Partition partition) {
-    PartitionState unused =
-        cluster.await(partition.topic, partition.index, PartitionState::isCommitted);
+    PartitionState _ = cluster.await(partition.topic, partition.index, PartitionState::isCommitted);
     return cluster.leaderLog(partition.topic, partition.index);
   }
 

@@ -35,16 +35,14 @@ record LeaderLog(List<WithContent<StoredRecord>> records, TransactionIndex trans
 
   private static Optional<LeaderLog> readFrom(
       int leader, TidemarkCluster cluster, ClusterView view, String topic, int partition) {
-    return cluster.call(
-        () -> {
-          EngineNode node = cluster.node(leader);
-          TransactionIndex index = node.transactionIndex(topic, partition);
-          return index == null
-              ? Optional.empty()
-              : Optional.of(
-                  new LeaderLog(
-                      view.records(node, topic, partition, index.highWatermark()), index));
-        });
+    return cluster.call(() -> {
+      EngineNode node = cluster.node(leader);
+      TransactionIndex index = node.transactionIndex(topic, partition);
+      return index == null
+          ? Optional.empty()
+          : Optional.of(
+              new LeaderLog(view.records(node, topic, partition, index.highWatermark()), index));
+    });
   }
 
   /** Returns the records that a {@code read_committed} consumer reads. */

@@ -29,7 +29,7 @@ final class MarkerHold {
   }
 
   void end() throws IOException {
-    int unused = count();
+    int _ = count();
     brokers.clear();
   }
 

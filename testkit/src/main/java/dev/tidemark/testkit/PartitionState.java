@@ -86,14 +86,13 @@ public record PartitionState(
     return replicas.stream()
         .filter(replica -> replica.brokerId() == brokerId)
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "broker %d has no running replica of %s-%d; the running replicas are on %s"
-                        .formatted(
-                            brokerId,
-                            topic,
-                            partition,
-                            replicas.stream().map(ReplicaState::brokerId).toList())));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "broker %d has no running replica of %s-%d; the running replicas are on %s"
+                    .formatted(
+                        brokerId,
+                        topic,
+                        partition,
+                        replicas.stream().map(ReplicaState::brokerId).toList())));
   }
 }

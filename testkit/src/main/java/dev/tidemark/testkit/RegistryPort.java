@@ -61,7 +61,7 @@ final class RegistryPort implements AutoCloseable {
   private static void copy(Socket from, Socket to) {
     try {
       to.setTcpNoDelay(true);
-      long unused = from.getInputStream().transferTo(to.getOutputStream());
+      long _ = from.getInputStream().transferTo(to.getOutputStream());
     } catch (IOException expected) {
       // Either end has gone.
     } finally {

@@ -35,14 +35,13 @@ public final class ShareGroup {
   public ShareGroup configure(String key, String value) {
     cluster.run(() -> nodes.any().alterGroupConfig(groupId, key, value));
     for (Member broker : nodes.brokers()) {
-      Boolean unused =
+      Boolean _ =
           cluster.waitFor(
               () ->
-                  cluster.call(
-                      () -> {
-                        EngineNode node = broker.awake();
-                        return node == null || node.hasGroupConfig(groupId, key, value);
-                      }),
+                  cluster.call(() -> {
+                    EngineNode node = broker.awake();
+                    return node == null || node.hasGroupConfig(groupId, key, value);
+                  }),
               has -> has,
               key + " on broker " + broker.id());
     }
@@ -54,15 +53,14 @@ public final class ShareGroup {
    * it has reached the delivery limit. Its holder can no longer acknowledge it.
    */
   public void expireLocks() {
-    cluster.run(
-        () -> {
-          for (Member broker : nodes.brokers()) {
-            EngineNode node = broker.awake();
-            if (node != null) {
-              node.expireShareLocks(groupId);
-            }
-          }
-        });
+    cluster.run(() -> {
+      for (Member broker : nodes.brokers()) {
+        EngineNode node = broker.awake();
+        if (node != null) {
+          node.expireShareLocks(groupId);
+        }
+      }
+    });
   }
 
   /**
@@ -70,7 +68,7 @@ public final class ShareGroup {
    * broker id.
    */
   public int coordinator(String topic, int partition) {
-    PartitionState unused = cluster.state(topic, partition); // rejects an unknown partition
+    PartitionState _ = cluster.state(topic, partition); // rejects an unknown partition
     return cluster.waitFor(
         () -> cluster.call(() -> nodes.any().shareCoordinator(groupId, topic, partition)),
         id -> nodes.brokers().stream().anyMatch(broker -> broker.id() == id && broker.isRunning()),
@@ -82,16 +80,15 @@ public final class ShareGroup {
    * finished.
    */
   public long lag(String topic, int partition) {
-    PartitionState unused = cluster.state(topic, partition); // rejects an unknown partition
+    PartitionState _ = cluster.state(topic, partition); // rejects an unknown partition
     return cluster.waitFor(
         () ->
-            cluster.call(
-                () -> {
-                  int coordinator = view.findCoordinator(groupId);
-                  return coordinator == PartitionState.NOBODY
-                      ? -1
-                      : cluster.node(coordinator).shareLag(groupId, topic, partition);
-                }),
+            cluster.call(() -> {
+              int coordinator = view.findCoordinator(groupId);
+              return coordinator == PartitionState.NOBODY
+                  ? -1
+                  : cluster.node(coordinator).shareLag(groupId, topic, partition);
+            }),
         lag -> lag >= 0,
         "the lag of share group " + groupId,
         none -> "no member has fetched from the partition, or a coordinator is down");

@@ -74,11 +74,10 @@ final class SpringTests {
             shared,
             any -> {
               shared.onClassStart();
-              return new OnClose(
-                  () -> {
-                    shared.onClassEnd(resets);
-                    evictIfClosed(shared, context);
-                  });
+              return new OnClose(() -> {
+                shared.onClassEnd(resets);
+                evictIfClosed(shared, context);
+              });
             });
     return shared;
   }

@@ -53,7 +53,7 @@ final class StartClasses {
   private static void load(String name, byte[] code, EngineLoader loader) {
     try {
       if (code.length == 0) {
-        Class<?> unused = loader.loadClass(name);
+        Class<?> _ = loader.loadClass(name);
       } else {
         loader.defineIfAbsent(name, code);
       }

@@ -168,7 +168,7 @@ public final class TidemarkCluster implements AutoCloseable {
     for (NewTopic topic : initialTopics) {
       createTopic(topic.name(), topic.partitions(), topic.replicas(), topic.configs());
       for (int partition = 0; partition < topic.partitions(); partition++) {
-        PartitionState unused =
+        PartitionState _ =
             await(topic.name(), partition, state -> state.replicas().size() == topic.replicas());
       }
     }
@@ -192,7 +192,7 @@ public final class TidemarkCluster implements AutoCloseable {
 
   private void awaitInSync(String name, int partitions) {
     for (int partition = 0; partition < partitions; partition++) {
-      PartitionState unused = await(name, partition, state -> call(() -> isReady(state)));
+      PartitionState _ = await(name, partition, state -> call(() -> isReady(state)));
     }
   }
 
@@ -214,11 +214,10 @@ public final class TidemarkCluster implements AutoCloseable {
    */
   public PartitionState state(String topic, int partition) {
     return call(() -> view.partition(topic, partition))
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "no running broker knows %s-%d; create the topic first"
-                        .formatted(topic, partition)));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "no running broker knows %s-%d; create the topic first"
+                    .formatted(topic, partition)));
   }
 
   /**
@@ -354,7 +353,7 @@ public final class TidemarkCluster implements AutoCloseable {
   }
 
   int partitionCount(String topic) {
-    PartitionState unused = state(topic, 0); // rejects an unknown topic
+    PartitionState _ = state(topic, 0); // rejects an unknown topic
     return call(() -> view.partitionCount(topic));
   }
 
@@ -405,7 +404,7 @@ public final class TidemarkCluster implements AutoCloseable {
     run(() -> nodes.any().promote(topic));
     for (int index = 0; index < epochs.size(); index++) {
       int before = epochs.get(index);
-      PartitionState unused =
+      PartitionState _ =
           await(
               topic,
               index,
@@ -499,7 +498,7 @@ public final class TidemarkCluster implements AutoCloseable {
    * leader that has sent one. A response may contain no records.
    */
   public void step(int follower) {
-    boolean unused =
+    boolean _ =
         waitFor(
             () -> call(() -> node(follower).stepReplication()),
             stepped -> stepped,
@@ -629,15 +628,14 @@ public final class TidemarkCluster implements AutoCloseable {
   }
 
   void advanceReplicaLag(long ms) {
-    run(
-        () -> {
-          for (Member broker : nodes.brokers()) {
-            EngineNode node = broker.awake();
-            if (node != null) {
-              node.advanceReplicaLag(ms);
-            }
-          }
-        });
+    run(() -> {
+      for (Member broker : nodes.brokers()) {
+        EngineNode node = broker.awake();
+        if (node != null) {
+          node.advanceReplicaLag(ms);
+        }
+      }
+    });
   }
 
   long aheadMs() {
@@ -679,12 +677,11 @@ public final class TidemarkCluster implements AutoCloseable {
   }
 
   void run(Action action) {
-    boolean unused =
-        call(
-            () -> {
-              action.run();
-              return true;
-            });
+    boolean _ =
+        call(() -> {
+          action.run();
+          return true;
+        });
   }
 
   synchronized <T> T call(Query<T> query) {

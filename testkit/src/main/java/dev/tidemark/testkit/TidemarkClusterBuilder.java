@@ -318,9 +318,8 @@ public final class TidemarkClusterBuilder {
 
   private List<NewTopic> initialTopics() {
     return topics.stream()
-        .map(
-            topic ->
-                topic.replicas() == 0 ? topic.withReplicas(Math.min(brokers, MAX_REPLICAS)) : topic)
+        .map(topic ->
+            topic.replicas() == 0 ? topic.withReplicas(Math.min(brokers, MAX_REPLICAS)) : topic)
         .toList();
   }
 

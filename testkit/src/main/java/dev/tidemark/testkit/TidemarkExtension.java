@@ -154,10 +154,9 @@ final class TidemarkExtension implements ParameterResolver, BeforeAllCallback, B
     return AnnotationSupport.findRepeatableAnnotations(context.getTestClass(), ExtendWith.class)
             .stream()
             .flatMap(one -> Stream.of(one.value()))
-            .anyMatch(
-                one ->
-                    one.getName()
-                        .equals("org.springframework.test.context.junit.jupiter.SpringExtension"))
+            .anyMatch(one ->
+                one.getName()
+                    .equals("org.springframework.test.context.junit.jupiter.SpringExtension"))
         || context.getParent().filter(TidemarkExtension::isSpringTest).isPresent();
   }
 

@@ -69,7 +69,7 @@ public final class Transactions {
       throw new IllegalArgumentException(
           "'%s' is not a transaction state; use one of %s".formatted(state, STATES));
     }
-    String unused =
+    String _ =
         cluster.waitFor(
             () -> state(transactionalId), state::equals, transactionalId + " to be " + state);
   }
@@ -120,7 +120,7 @@ public final class Transactions {
           "transactional id %s is unknown; call initTransactions() first"
               .formatted(transactionalId));
     }
-    String unused =
+    String _ =
         cluster.waitFor(
             () -> {
               int coordinator = coordinator(transactionalId);
@@ -134,12 +134,11 @@ public final class Transactions {
   void fenceClient(String clientId) {
     nodes
         .transactionalClients()
-        .forEach(
-            (id, client) -> {
-              if (client.equals(clientId) && !state(id).equals("Dead")) {
-                fence(id);
-              }
-            });
+        .forEach((id, client) -> {
+          if (client.equals(clientId) && !state(id).equals("Dead")) {
+            fence(id);
+          }
+        });
   }
 
   /**
@@ -166,7 +165,7 @@ public final class Transactions {
    */
   void awaitMarkers() {
     Set<String> pending = new TreeSet<>(awaitPrepared());
-    Set<String> unused =
+    Set<String> _ =
         cluster.waitFor(
             () -> {
               pending.retainAll(awaitPrepared());

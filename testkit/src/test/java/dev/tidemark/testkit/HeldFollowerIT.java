@@ -65,7 +65,7 @@ class HeldFollowerIT {
       pair.await("wide", last, state -> state.replica(held).highWatermark() == 1);
       pair.hold(held);
       for (int i = 0; i < last; i++) {
-        var unused = producer.send(new ProducerRecord<>("wide", i, "k", "v"));
+        var _ = producer.send(new ProducerRecord<>("wide", i, "k", "v"));
       }
       producer.flush();
       producer.send(new ProducerRecord<>("wide", last, "k", "second")).get();

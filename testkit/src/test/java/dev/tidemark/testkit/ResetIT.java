@@ -66,15 +66,14 @@ class ResetIT {
     configs.put("fetch.max.wait.ms", 1);
     AtomicBoolean isDone = new AtomicBoolean();
     CompletableFuture<Void> polling =
-        CompletableFuture.runAsync(
-            () -> {
-              try (Consumer<String, String> consumer = new KafkaConsumer<>(configs)) {
-                consumer.assign(List.of(ORDERS));
-                while (!isDone.get()) {
-                  consumer.poll(Duration.ofMillis(10));
-                }
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          try (Consumer<String, String> consumer = new KafkaConsumer<>(configs)) {
+            consumer.assign(List.of(ORDERS));
+            while (!isDone.get()) {
+              consumer.poll(Duration.ofMillis(10));
+            }
+          }
+        });
     try {
       for (int i = 0; i < 10; i++) {
         cluster.reset();

@@ -74,11 +74,10 @@ final class BackgroundPauses {
    * between JVMs.
    */
   private static boolean holdsMonitor() {
-    return STACK.walk(
-        frames ->
-            frames
-                .takeWhile(frame -> frame.getDeclaringClass() != Scheduler.class)
-                .anyMatch(BackgroundPauses::isSynchronized));
+    return STACK.walk(frames ->
+        frames
+            .takeWhile(frame -> frame.getDeclaringClass() != Scheduler.class)
+            .anyMatch(BackgroundPauses::isSynchronized));
   }
 
   private static boolean isSynchronized(StackWalker.StackFrame frame) {

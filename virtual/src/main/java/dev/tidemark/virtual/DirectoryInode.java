@@ -64,13 +64,12 @@ final class DirectoryInode {
   /** Replaces all entries by synced copies of those in {@code source}. */
   DirectoryInode copyFrom(DirectoryInode source) {
     clear();
-    source.entries.forEach(
-        (name, entry) ->
-            put(
-                name,
-                entry instanceof Inode file
-                    ? file.copy()
-                    : new DirectoryInode().copyFrom((DirectoryInode) entry)));
+    source.entries.forEach((name, entry) ->
+        put(
+            name,
+            entry instanceof Inode file
+                ? file.copy()
+                : new DirectoryInode().copyFrom((DirectoryInode) entry)));
     sync();
     return this;
   }
@@ -88,11 +87,10 @@ final class DirectoryInode {
     if (entry == null) {
       throw new IllegalArgumentException("There is no " + from + " among " + names());
     }
-    change(
-        map -> {
-          map.remove(from);
-          map.put(to, entry);
-        });
+    change(map -> {
+      map.remove(from);
+      map.put(to, entry);
+    });
   }
 
   private void change(Consumer<Map<String, Object>> change) {

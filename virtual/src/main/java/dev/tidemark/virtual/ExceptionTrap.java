@@ -148,14 +148,13 @@ public final class ExceptionTrap {
    * JVMs.
    */
   private List<StackFrame> callSite() {
-    return STACK.walk(
-        frames ->
-            frames
-                .takeWhile(frame -> !frame.getClassName().equals(Scheduler.class.getName()))
-                .filter(frame -> frame.getClassName().startsWith("dev.tidemark."))
-                .filter(frame -> !frame.getClassName().startsWith("dev.tidemark.virtual."))
-                .filter(new WithoutGuards())
-                .limit(depth)
-                .toList());
+    return STACK.walk(frames ->
+        frames
+            .takeWhile(frame -> !frame.getClassName().equals(Scheduler.class.getName()))
+            .filter(frame -> frame.getClassName().startsWith("dev.tidemark."))
+            .filter(frame -> !frame.getClassName().startsWith("dev.tidemark.virtual."))
+            .filter(new WithoutGuards())
+            .limit(depth)
+            .toList());
   }
 }

@@ -38,7 +38,7 @@ public final class FrameBytes {
     for (OutboundFrame.Part part : parts) {
       if (part instanceof OutboundFrame.Slice sent
           && sent.slice() instanceof VirtualFile.Slice slice) {
-        int unused = slice.readPages(frame.slice(position, slice.length()), 0);
+        int _ = slice.readPages(frame.slice(position, slice.length()), 0);
       }
       position += part.length();
     }

@@ -51,7 +51,7 @@ final class Retransmissions {
       pauseNs = Math.min(2 * pauseNs, MAX_PAUSE_NS);
       dueNs += pauseNs;
     }
-    var unused =
+    var _ =
         scheduler.after(
             dueNs - scheduler.nowNs(),
             link,

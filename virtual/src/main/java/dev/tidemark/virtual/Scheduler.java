@@ -146,7 +146,7 @@ public final class Scheduler {
 
   /** Runs events for {@code ms} of virtual time. */
   public void runForMs(long ms) {
-    boolean unused = runUntil(() -> false, ms);
+    boolean _ = runUntil(() -> false, ms);
   }
 
   /**

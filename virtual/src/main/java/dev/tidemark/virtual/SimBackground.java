@@ -42,13 +42,12 @@ final class SimBackground implements Background {
   @Override
   public <T> void run(String queue, Work<T> work, Reply<T> reply) {
     ArrayDeque<Runnable> waiting = queues.computeIfAbsent(queue, key -> new ArrayDeque<>());
-    waiting.add(
-        () -> {
-          if (shard.isAlive() && runTask(work, reply)) {
-            waiting.remove();
-            startFirst(queue, waiting);
-          }
-        });
+    waiting.add(() -> {
+      if (shard.isAlive() && runTask(work, reply)) {
+        waiting.remove();
+        startFirst(queue, waiting);
+      }
+    });
     if (waiting.size() == 1) {
       startFirst(queue, waiting);
     }
@@ -61,7 +60,7 @@ final class SimBackground implements Background {
       if (queue.startsWith(REMOTE)) {
         delayNs += TimeUnit.MILLISECONDS.toNanos(node.drawRemoteDelayMs());
       }
-      var unused = node.scheduler().after(delayNs, where, "work", first);
+      var _ = node.scheduler().after(delayNs, where, "work", first);
     }
   }
 

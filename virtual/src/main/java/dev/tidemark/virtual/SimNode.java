@@ -160,12 +160,11 @@ public final class SimNode {
   public void slowAccess(int maxUs) {
     SeededRandomness draws = randomness.fork("access at " + scheduler.nowNs());
     disk.faults()
-        .accessCost(
-            () -> {
-              if (isInProcessCode && maxUs > 0) { // checkers take no time
-                scheduler.spend(NS_PER_US * draws.nextInt(maxUs));
-              }
-            });
+        .accessCost(() -> {
+          if (isInProcessCode && maxUs > 0) { // checkers take no time
+            scheduler.spend(NS_PER_US * draws.nextInt(maxUs));
+          }
+        });
   }
 
   /** Denies the process access to these paths. Checkers can still use them. */

@@ -117,7 +117,7 @@ public final class SimShard implements Shard, Timers, Background {
 
   /** Runs {@code event} on this shard, {@code delayNs} after the caller's current time. */
   void after(long delayNs, String what, Runnable event) {
-    var unused = scheduleEvent(delayNs, what, event);
+    var _ = scheduleEvent(delayNs, what, event);
   }
 
   private Scheduler.Event scheduleEvent(long delayNs, String what, Runnable event) {
@@ -157,7 +157,7 @@ public final class SimShard implements Shard, Timers, Background {
     if (!turnScheduled && !isSuspended() && !ready.isEmpty()) {
       turnScheduled = true;
       long waitNs = Math.max(0, busyUntilNs - node.scheduler().nowNs());
-      var unused = node.scheduler().after(waitNs, where, "turn", this::turn);
+      var _ = node.scheduler().after(waitNs, where, "turn", this::turn);
     }
   }
 

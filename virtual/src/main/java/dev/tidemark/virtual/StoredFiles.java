@@ -35,7 +35,7 @@ public final class StoredFiles {
       return ByteBuffer.allocate(0);
     }
     ByteBuffer bytes = ByteBuffer.allocate(Math.min(length, file.size() - position));
-    int unused = file.read(bytes, position);
+    int _ = file.read(bytes, position);
     return bytes.flip();
   }
 }

@@ -56,7 +56,7 @@ public final class VirtualBucket implements ObjectStore {
     }
     if (percentFailures < 100 && randomness.chance(50)) {
       long delayNs = Math.floorMod(randomness.nextLong(), MAX_LATE_NS);
-      var unused = scheduler.after(delayNs, "bucket", "a late " + kind, effect);
+      var _ = scheduler.after(delayNs, "bucket", "a late " + kind, effect);
     }
     throw new IOException("the store does not respond");
   }

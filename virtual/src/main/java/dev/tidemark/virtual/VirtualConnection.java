@@ -176,11 +176,10 @@ final class VirtualConnection implements Connection {
               if (--inFlight == 0) {
                 shard.runNotification(this::onDrained);
               }
-              other.onArrived(
-                  () -> {
-                    readSlicesAgain(parts, bytes, powerLosses);
-                    return other.frameOf(bytes.position(LENGTH_BYTES), departure);
-                  });
+              other.onArrived(() -> {
+                readSlicesAgain(parts, bytes, powerLosses);
+                return other.frameOf(bytes.position(LENGTH_BYTES), departure);
+              });
             });
   }
 

@@ -181,7 +181,7 @@ public final class VirtualNetwork {
    * holds back.
    */
   private void carryHandshake(String from, String to, Runnable arrival) {
-    long unused = carry(from, to, 0, null, false, true, arrival);
+    long _ = carry(from, to, 0, null, false, true, arrival);
   }
 
   private static String address(String host, int port) {
@@ -190,7 +190,7 @@ public final class VirtualNetwork {
 
   /** Runs {@code arrival} after a random delay, or once the link is healed. */
   void carry(String from, String to, Runnable arrival) {
-    long unused = carry(from, to, 0, null, false, false, arrival);
+    long _ = carry(from, to, 0, null, false, false, arrival);
   }
 
   /**
@@ -232,7 +232,7 @@ public final class VirtualNetwork {
     }
     long arrivesNs = Math.max(scheduler.nowNs() + delayNs, earliestNs);
     Delivery delivery = new Delivery(sender, isFrame, ignoresSteps, arrivesNs, arrival);
-    var unused =
+    var _ =
         scheduler.after(
             arrivesNs - scheduler.nowNs(), link, "arrival", () -> deliverOrHold(link, delivery));
     return arrivesNs;
@@ -298,7 +298,7 @@ public final class VirtualNetwork {
     refusing.clear();
     stepped.clear();
     for (String link : held.keySet()) {
-      var unused = scheduler.after(0, link, "held arrivals", () -> release(link));
+      var _ = scheduler.after(0, link, "held arrivals", () -> release(link));
     }
   }
 
@@ -308,7 +308,7 @@ public final class VirtualNetwork {
     cuts.remove(link);
     refusing.remove(link);
     stepped.remove(link);
-    var unused = scheduler.after(0, link, "held arrivals", () -> release(link));
+    var _ = scheduler.after(0, link, "held arrivals", () -> release(link));
   }
 
   /**
@@ -339,7 +339,7 @@ public final class VirtualNetwork {
   }
 
   private void arrive(String link, Delivery delivery) {
-    var unused = scheduler.after(0, link, "held arrival", delivery.arrival());
+    var _ = scheduler.after(0, link, "held arrival", delivery.arrival());
   }
 
   /** Sets a permanent latency from one host to another, which adds to that of {@link #slow}. */

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 /** Runs a class in a separate JVM, to expose behavior that depends on more than the seed. */
 public final class OtherProcess {
   private static final Path HOME = Path.of(System.getProperty("java.home"));
-  private static final Pattern SUPPORTED = Pattern.compile("JAVA_VERSION=.(1[7-9]|[2-9][0-9])");
+  private static final Pattern SUPPORTED = Pattern.compile("JAVA_VERSION=.(2[5-9]|[3-9][0-9])");
 
   private OtherProcess() {}
 
@@ -24,7 +24,7 @@ public final class OtherProcess {
     return lastLineOf(HOME, main, args);
   }
 
-  /** This JDK, and those of version 17 or later that are installed next to it. */
+  /** This JDK, and those of version 25 or later that are installed next to it. */
   public static Set<Path> jdks() throws IOException {
     Set<Path> jdks = new TreeSet<>(Set.of(HOME.toRealPath()));
     try (var all = Files.newDirectoryStream(HOME.getParent())) {

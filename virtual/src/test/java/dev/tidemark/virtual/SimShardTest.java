@@ -33,12 +33,11 @@ class SimShardTest {
 
   @Test
   void aTimerWithAHugeDelayDoesNotRun() {
-    shard.execute(
-        () -> {
-          shard.schedule(Long.MAX_VALUE, () -> done.add("longest"));
-          shard.schedule(1L << 58, () -> done.add("zero in nanoseconds"));
-          shard.schedule(1, () -> done.add("soon"));
-        });
+    shard.execute(() -> {
+      shard.schedule(Long.MAX_VALUE, () -> done.add("longest"));
+      shard.schedule(1L << 58, () -> done.add("zero in nanoseconds"));
+      shard.schedule(1, () -> done.add("soon"));
+    });
     scheduler.runForMs(10);
     assertThat(done).containsExactly("soon");
   }
@@ -51,25 +50,20 @@ class SimShardTest {
           node.disk().root().writeAtomically("file", new byte[1]);
           return "synced";
         };
-    shard.execute(
-        () ->
-            shard
-                .background()
-                .run(
-                    "queue",
-                    sync,
-                    Reply.of(ok -> done.add("" + ok), failure -> done.add("failed"))));
+    shard.execute(() ->
+        shard
+            .background()
+            .run("queue", sync, Reply.of(ok -> done.add("" + ok), failure -> done.add("failed"))));
     scheduler.runForMs(10);
     assertThat(done).containsExactly("synced");
 
-    shard.execute(
-        () -> {
-          try {
-            done.add(sync.run());
-          } catch (IOException e) {
-            done.add(e);
-          }
-        });
+    shard.execute(() -> {
+      try {
+        done.add(sync.run());
+      } catch (IOException e) {
+        done.add(e);
+      }
+    });
     assertThatThrownBy(() -> scheduler.runForMs(10))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("n/shard-0 syncs /file");
@@ -92,13 +86,12 @@ class SimShardTest {
 
   @Test
   void aPausedTaskEndsWithItsProcess() {
-    shard.afterEach(
-        () -> {
-          if (isInTask) {
-            node.kill();
-            done.add("killed");
-          }
-        });
+    shard.afterEach(() -> {
+      if (isInTask) {
+        node.kill();
+        done.add("killed");
+      }
+    });
     runTasksBesideEvents(this::useFiles);
 
     assertThat(isInTask).as("the task has not run to its end").isTrue();
@@ -107,12 +100,11 @@ class SimShardTest {
 
   @Test
   void anExceptionFromAnEventDuringAPauseEndsTheRun() {
-    shard.afterEach(
-        () -> {
-          if (isInTask) {
-            throw new IllegalStateException("a bug");
-          }
-        });
+    shard.afterEach(() -> {
+      if (isInTask) {
+        throw new IllegalStateException("a bug");
+      }
+    });
     assertThatThrownBy(() -> runTasksBesideEvents(this::useFiles)).hasMessage("a bug");
   }
 
@@ -122,7 +114,7 @@ class SimShardTest {
       shard.run("queue", task, Reply.of(done::add, failure -> done.add("failed")));
     }
     for (int ms = 0; ms < 1_000; ms++) {
-      var unused =
+      var _ =
           shard.schedule(
               ms,
               () -> {
@@ -160,11 +152,10 @@ class SimShardTest {
   @Test
   void aSlowEventDelaysLaterEventsAndTheWorkThatItStarts() {
     SimShard other = node.newShard("shard-1");
-    shard.execute(
-        () -> {
-          scheduler.spend(50 * MS);
-          other.execute(() -> done.add("other " + scheduler.nowNs() / MS));
-        });
+    shard.execute(() -> {
+      scheduler.spend(50 * MS);
+      other.execute(() -> done.add("other " + scheduler.nowNs() / MS));
+    });
     scheduler.runForMs(10);
     shard.execute(() -> done.add("next " + scheduler.nowNs() / MS));
     scheduler.runForMs(100);
@@ -174,15 +165,13 @@ class SimShardTest {
   @Test
   void aTimerThatWasCancelledWhileItWaitedForTheShardDoesNotRun() {
     Timers.Timer[] timer = new Timers.Timer[1];
-    shard.execute(
-        () -> {
-          timer[0] = shard.timers().schedule(1, () -> done.add("timer"));
-          shard.execute(
-              () -> {
-                scheduler.spend(5 * MS);
-                timer[0].cancel();
-              });
-        });
+    shard.execute(() -> {
+      timer[0] = shard.timers().schedule(1, () -> done.add("timer"));
+      shard.execute(() -> {
+        scheduler.spend(5 * MS);
+        timer[0].cancel();
+      });
+    });
     scheduler.runForMs(100);
     assertThat(done).isEmpty();
   }
@@ -194,7 +183,7 @@ class SimShardTest {
       SimShard one = drifting.newShard("shard-0");
       long startMs = drifting.clock().monotonicMs();
       List<Long> ran = new ArrayList<>();
-      var unused = one.timers().schedule(60_000, () -> ran.add(drifting.clock().monotonicMs()));
+      var _ = one.timers().schedule(60_000, () -> ran.add(drifting.clock().monotonicMs()));
       scheduler.runForMs(61_000);
       assertThat(ran).hasSize(1);
       assertThat(ran.get(0) - startMs).isBetween(60_000L, 60_050L);
@@ -210,11 +199,10 @@ class SimShardTest {
           .run(
               "queue",
               () -> number,
-              Reply.whenDone(
-                  failure -> {
-                    assertThat(shard.isCurrent()).isTrue();
-                    done.add(number);
-                  }));
+              Reply.whenDone(failure -> {
+                assertThat(shard.isCurrent()).isTrue();
+                done.add(number);
+              }));
     }
     scheduler.runForMs(1_000);
     assertThat(done).isEqualTo(IntStream.range(0, 20).boxed().toList());
@@ -226,7 +214,7 @@ class SimShardTest {
     shard
         .background()
         .run("queue", () -> done.add("work"), Reply.whenDone(failure -> done.add("done")));
-    var unused = shard.timers().schedule(1, () -> done.add("timer"));
+    var _ = shard.timers().schedule(1, () -> done.add("timer"));
     node.kill();
     scheduler.runForMs(1_000);
     assertThat(done).isEmpty();

@@ -79,12 +79,11 @@ class VirtualNetworkTest {
   }
 
   private void sendHundred() {
-    onA.execute(
-        () -> {
-          for (int i = 0; i < 100; i++) {
-            client.send(i);
-          }
-        });
+    onA.execute(() -> {
+      for (int i = 0; i < 100; i++) {
+        client.send(i);
+      }
+    });
   }
 
   private void assertHundredReceived() {

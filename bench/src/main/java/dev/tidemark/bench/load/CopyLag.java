@@ -47,7 +47,7 @@ public final class CopyLag {
         Tasks.parkUntil(dueNs);
         byte[] value = ByteBuffer.allocate(RECORD_BYTES).putLong(dueNs).array();
         // A failed write shows as a record that the consumer misses.
-        var unused = producer.send(new ProducerRecord<>(topic.name(), i % partitions, null, value));
+        var _ = producer.send(new ProducerRecord<>(topic.name(), i % partitions, null, value));
       }
     }
     return records;

@@ -48,13 +48,12 @@ public final class DelayingProxy implements AutoCloseable {
   public void listen(int port, int targetPort) throws IOException {
     ServerSocketChannel listener = ServerSocketChannel.open().bind(loopback(port));
     listeners.add(listener);
-    Tasks.inBackground(
-        () -> {
-          while (true) {
-            SocketChannel client = listener.accept();
-            Tasks.inBackground(() -> forward(client, targetPort));
-          }
-        });
+    Tasks.inBackground(() -> {
+      while (true) {
+        SocketChannel client = listener.accept();
+        Tasks.inBackground(() -> forward(client, targetPort));
+      }
+    });
   }
 
   private static InetSocketAddress loopback(int port) {

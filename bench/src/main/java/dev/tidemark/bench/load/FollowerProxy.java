@@ -26,13 +26,12 @@ public final class FollowerProxy implements AutoCloseable {
   public void listen(int port, int leaderPort) throws IOException {
     ServerSocket server = new ServerSocket(port, 0, LOOPBACK);
     servers.add(server);
-    Tasks.inBackground(
-        () -> {
-          while (true) {
-            Socket follower = server.accept();
-            Tasks.inBackground(() -> forward(follower, leaderPort));
-          }
-        });
+    Tasks.inBackground(() -> {
+      while (true) {
+        Socket follower = server.accept();
+        Tasks.inBackground(() -> forward(follower, leaderPort));
+      }
+    });
   }
 
   public void delay(int follower) {
@@ -44,12 +43,11 @@ public final class FollowerProxy implements AutoCloseable {
         Socket leader = new Socket(LOOPBACK, leaderPort)) {
       follower.setTcpNoDelay(true);
       leader.setTcpNoDelay(true);
-      Tasks.inBackground(
-          () -> {
-            try (follower) {
-              return leader.getInputStream().transferTo(follower.getOutputStream());
-            }
-          });
+      Tasks.inBackground(() -> {
+        try (follower) {
+          return leader.getInputStream().transferTo(follower.getOutputStream());
+        }
+      });
       DataInputStream in = new DataInputStream(new BufferedInputStream(follower.getInputStream()));
       while (true) {
         int size = in.readInt();

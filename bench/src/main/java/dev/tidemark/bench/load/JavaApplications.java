@@ -36,7 +36,7 @@ public final class JavaApplications implements Applications {
       throws InterruptedException {
     try (producer) {
       while (!isStopping) {
-        var unused =
+        var _ =
             producer.send(
                 new ProducerRecord<>(topic, new byte[100]),
                 (metadata, error) -> {
@@ -73,8 +73,7 @@ public final class JavaApplications implements Applications {
   public void sendTo(String topic) {
     for (var producer : producers) {
       // Another thread, since the call blocks until the topic exists.
-      var unused =
-          Tasks.start(() -> producer.send(new ProducerRecord<>(topic, new byte[100])).get());
+      var _ = Tasks.start(() -> producer.send(new ProducerRecord<>(topic, new byte[100])).get());
     }
   }
 

@@ -83,7 +83,7 @@ public record JavaClients(Map<String, Object> config) {
       for (int i = 0; !other.isDone(); i++) {
         long dueNs = startNs + i * 1_000_000_000L / recordsPerSecond;
         Tasks.parkUntil(dueNs);
-        var unused =
+        var _ =
             producer.send(
                 new ProducerRecord<>(
                     topic.name(),

@@ -74,7 +74,7 @@ public final class KeyedProducers implements AutoCloseable {
       throws Exception {
     acquire(1);
     sent++;
-    var unused =
+    var _ =
         producer.send(
             record,
             (metadata, error) -> {

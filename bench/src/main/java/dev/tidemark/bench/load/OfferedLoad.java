@@ -86,19 +86,18 @@ public record OfferedLoad(Batch batch, int connections, double requestsPerSecond
       Semaphore window = new Semaphore(MAX_IN_FLIGHT);
       AtomicInteger last = new AtomicInteger(Integer.MAX_VALUE);
       Future<?> sender =
-          Tasks.start(
-              () -> {
-                for (int i = first; i <= last.get(); i += load.connections) {
-                  Tasks.parkUntil(dueNs(i));
-                  window.acquire();
-                  if (i + load.connections >= latenciesMs.length
-                      || System.nanoTime() > dueNs(latenciesMs.length) + GRACE_NS) {
-                    last.set(i);
-                  }
-                  wire.send(frame);
-                }
-                return null;
-              });
+          Tasks.start(() -> {
+            for (int i = first; i <= last.get(); i += load.connections) {
+              Tasks.parkUntil(dueNs(i));
+              window.acquire();
+              if (i + load.connections >= latenciesMs.length
+                  || System.nanoTime() > dueNs(latenciesMs.length) + GRACE_NS) {
+                last.set(i);
+              }
+              wire.send(frame);
+            }
+            return null;
+          });
       try {
         long acknowledged = 0;
         for (int i = first; i < latenciesMs.length; i += load.connections) {

@@ -55,13 +55,12 @@ public final class RoundRobinWriter implements AutoCloseable {
     Round round = new Round(connect());
     AtomicBoolean stopping = new AtomicBoolean();
     Future<?> sender =
-        Tasks.start(
-            () -> {
-              while (!stopping.get()) {
-                round.send(() -> {});
-              }
-              return null;
-            });
+        Tasks.start(() -> {
+          while (!stopping.get()) {
+            round.send(() -> {});
+          }
+          return null;
+        });
     T result;
     try {
       result = meanwhile.call();
@@ -83,15 +82,14 @@ public final class RoundRobinWriter implements AutoCloseable {
     Round round = new Round(connect());
     long startNs = System.nanoTime();
     Future<?> sender =
-        Tasks.start(
-            () -> {
-              for (int i = 0; i < count; i++) {
-                int index = i;
-                Tasks.parkUntil(startNs + i * intervalNs);
-                round.send(() -> ackedAfterNs.set(index, System.nanoTime() - startNs));
-              }
-              return null;
-            });
+        Tasks.start(() -> {
+          for (int i = 0; i < count; i++) {
+            int index = i;
+            Tasks.parkUntil(startNs + i * intervalNs);
+            round.send(() -> ackedAfterNs.set(index, System.nanoTime() - startNs));
+          }
+          return null;
+        });
     Tasks.parkUntil(startNs + count * intervalNs);
     drain(round, sender);
     long droppedAfterNs = System.nanoTime() - startNs;
@@ -151,7 +149,7 @@ public final class RoundRobinWriter implements AutoCloseable {
     /** Blocks while the producer's buffer is full. */
     void send(Runnable onAcknowledged) {
       outstanding.incrementAndGet();
-      var unused =
+      var _ =
           open.send(
               new ProducerRecord<>(topic.name(), partition, null, value),
               (metadata, error) -> {

@@ -178,12 +178,11 @@ public final class Streams {
     List<Callable<Long>> tasks = new ArrayList<>();
     for (int i = 0; i < connections; i++) {
       int partition = i % topic.leaders().size();
-      tasks.add(
-          () -> {
-            try (Wire wire = new Wire(topic.leaders().get(partition))) {
-              return client.run(wire, partition);
-            }
-          });
+      tasks.add(() -> {
+        try (Wire wire = new Wire(topic.leaders().get(partition))) {
+          return client.run(wire, partition);
+        }
+      });
     }
     return Tasks.all(seconds, tasks).stream().mapToLong(Long::longValue).sum();
   }

@@ -16,12 +16,11 @@ public final class Tasks {
   public static final int TIMEOUT_SECONDS = 90;
 
   private static final ExecutorService THREADS =
-      Executors.newCachedThreadPool(
-          task -> {
-            Thread thread = new Thread(task);
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task);
+        thread.setDaemon(true);
+        return thread;
+      });
 
   private Tasks() {}
 
@@ -31,7 +30,7 @@ public final class Tasks {
 
   /** Runs a loop on another thread. The loop ends with an exception when its socket closes. */
   static void inBackground(Callable<?> loop) {
-    var unused = start(loop);
+    var _ = start(loop);
   }
 
   /**

@@ -83,11 +83,8 @@ final class Summary {
         .ifPresent(value -> add("Failover with many partitions", Samples.format(value) + " s"));
     report
         .median("outage", OURS, Rows.OUTAGE_DIFFERENCE)
-        .ifPresent(
-            value ->
-                add(
-                    "Restart after an outage, synced minus unsynced",
-                    Samples.format(value) + " s"));
+        .ifPresent(value ->
+            add("Restart after an outage, synced minus unsynced", Samples.format(value) + " s"));
   }
 
   private void addRatio(String title, OptionalDouble value, OptionalDouble base) {

@@ -24,7 +24,17 @@ public record Checkout(Path root) {
     Path tests = target.resolve("test-classes");
     if (!Files.isDirectory(tests) || testkitJar(target).isEmpty()) {
       String pom = "--file=" + root.resolve("pom.xml");
-      rig.run("mvn", "-q", "-B", pom, "-pl", "testkit", "-am", "package", "-DskipTests");
+      rig.run(
+          "mvn",
+          "-q",
+          "-B",
+          "-Daether.remoteRepositoryFilter.prefixes=false",
+          pom,
+          "-pl",
+          "testkit",
+          "-am",
+          "package",
+          "-DskipTests");
     }
     return tests + File.pathSeparator + testkitJar(target).orElseThrow();
   }

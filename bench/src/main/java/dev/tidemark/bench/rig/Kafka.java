@@ -40,6 +40,7 @@ public record Kafka(String classPath, Path logConfig) implements Product {
           "mvn",
           "-q",
           "-B",
+          "-Daether.remoteRepositoryFilter.prefixes=false",
           "--file=" + Rig.extract("kafka-pom.xml", work),
           "dependency:copy-dependencies",
           "-Dkafka.artifact=" + artifact,

@@ -15,29 +15,8 @@ public final class MirrorMaker implements Copier {
    * It copies nothing but records, and is tuned for throughput: a task per core, and producer
    * batches of 256 KiB instead of 16. The long session timeout outlasts a pause.
    */
-  private static final String CONFIG =
-      """
-      clusters=source,target
-      source.bootstrap.servers=%s
-      target.bootstrap.servers=%s
-      source->target.enabled=true
-      source->target.topics=%s.*
-      replication.policy.class=org.apache.kafka.connect.mirror.IdentityReplicationPolicy
-      emit.heartbeats.enabled=false
-      emit.checkpoints.enabled=false
-      emit.offset-syncs.enabled=false
-      sync.topic.acls.enabled=false
-      tasks.max=%d
-      target.producer.batch.size=262144
-      target.session.timeout.ms=300000
-      target.plugin.discovery=service_load
-      replication.factor=1
-      config.storage.replication.factor=1
-      offset.storage.replication.factor=1
-      status.storage.replication.factor=1
-      """;
-
   private final Rig rig;
+
   private final Cluster target;
   private final Path log;
   private final Process process;
@@ -52,11 +31,31 @@ public final class MirrorMaker implements Copier {
     Path config =
         Files.writeString(
             directory.resolve("mm2.properties"),
-            CONFIG.formatted(
-                source.bootstrapServers(),
-                target.bootstrapServers(),
-                Topics.PREFIX,
-                Runtime.getRuntime().availableProcessors()));
+            """
+            clusters=source,target
+            source.bootstrap.servers=%s
+            target.bootstrap.servers=%s
+            source->target.enabled=true
+            source->target.topics=%s.*
+            replication.policy.class=org.apache.kafka.connect.mirror.IdentityReplicationPolicy
+            emit.heartbeats.enabled=false
+            emit.checkpoints.enabled=false
+            emit.offset-syncs.enabled=false
+            sync.topic.acls.enabled=false
+            tasks.max=%d
+            target.producer.batch.size=262144
+            target.session.timeout.ms=300000
+            target.plugin.discovery=service_load
+            replication.factor=1
+            config.storage.replication.factor=1
+            offset.storage.replication.factor=1
+            status.storage.replication.factor=1
+            """
+                .formatted(
+                    source.bootstrapServers(),
+                    target.bootstrapServers(),
+                    Topics.PREFIX,
+                    Runtime.getRuntime().availableProcessors()));
     List<String> command = new ArrayList<>(List.of(Rig.jdkTool("java"), "-Xms256M", "-Xmx2G"));
     command.addAll(Kafka.COMMON_FLAGS);
     command.addAll(Kafka.logFlags(Kafka.extractLogConfig(rig), log));

@@ -50,8 +50,7 @@ public record Quorum(Cluster cluster, List<Node> voters) {
     Endpoint listener = new Endpoint(voter.host(), voter.controllerPort(), null);
     return Wire.call(listener, request, 0, DescribeQuorumResponseData.class).topics().stream()
         .flatMap(topic -> topic.partitions().stream())
-        .anyMatch(
-            one ->
-                one.errorCode() == 0 && one.leaderId() == voter.id() && one.highWatermark() >= 0);
+        .anyMatch(one ->
+            one.errorCode() == 0 && one.leaderId() == voter.id() && one.highWatermark() >= 0);
   }
 }

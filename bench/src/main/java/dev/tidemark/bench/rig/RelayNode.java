@@ -59,13 +59,12 @@ public final class RelayNode {
 
   private void listen(int port, Role role) throws IOException {
     ServerSocketChannel listener = ServerSocketChannel.open().bind(loopback(port));
-    start(
-        () -> {
-          while (listener.isOpen()) {
-            SocketChannel connection = listener.accept();
-            start(() -> serve(connection, role));
-          }
-        });
+    start(() -> {
+      while (listener.isOpen()) {
+        SocketChannel connection = listener.accept();
+        start(() -> serve(connection, role));
+      }
+    });
   }
 
   private void serve(SocketChannel connection, Role role) throws IOException {

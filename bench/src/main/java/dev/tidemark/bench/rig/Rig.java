@@ -115,7 +115,7 @@ public final class Rig implements AutoCloseable {
 
   /**
    * Evicts the clean pages of the matching files below a directory from the page cache. It uses GNU
-   * dd, since Java 17 cannot call posix_fadvise.
+   * dd, since the JDK does not offer posix_fadvise.
    */
   public void evict(Path directory, String glob) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of("find", directory.toString(), "-name", glob));

@@ -20,14 +20,13 @@ public final class StealLog {
   public <T> T recordDuring(Callable<T> work) throws Exception {
     AtomicBoolean isDone = new AtomicBoolean();
     Future<?> reader =
-        Tasks.start(
-            () -> {
-              while (!isDone.get()) {
-                add(Instant.now(), Usage.stealSecondsSinceBoot());
-                Tasks.parkUntil(System.nanoTime() + INTERVAL_NS);
-              }
-              return true;
-            });
+        Tasks.start(() -> {
+          while (!isDone.get()) {
+            add(Instant.now(), Usage.stealSecondsSinceBoot());
+            Tasks.parkUntil(System.nanoTime() + INTERVAL_NS);
+          }
+          return true;
+        });
     try {
       return work.call();
     } finally {

@@ -42,11 +42,10 @@ public record ThreadUsage(double cpuSeconds, Map<String, Reading> threads) {
   /** Returns the growth since an earlier reading. */
   public ThreadUsage since(ThreadUsage earlier) {
     Map<String, Reading> grown = new HashMap<>();
-    threads.forEach(
-        (id, now) -> {
-          Reading before = earlier.threads.getOrDefault(id, new Reading(now.name, 0));
-          grown.put(id, new Reading(now.name, now.cpuSeconds - before.cpuSeconds));
-        });
+    threads.forEach((id, now) -> {
+      Reading before = earlier.threads.getOrDefault(id, new Reading(now.name, 0));
+      grown.put(id, new Reading(now.name, now.cpuSeconds - before.cpuSeconds));
+    });
     return new ThreadUsage(cpuSeconds - earlier.cpuSeconds, grown);
   }
 

@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** An unpacked Tidemark release, which runs with the JVM flags of its launcher. */
 public record Tidemark(String launcher, String description) implements Product {
@@ -23,9 +22,8 @@ public record Tidemark(String launcher, String description) implements Product {
     }
     // Report whether a class archive is shipped: only a shipped one holds JIT profiles, which skews
     // a comparison if just one build has it.
-    String archive = "lib/tidemark-" + System.getProperty("java.version");
     boolean shipped =
-        Stream.of(".aot", ".jsa").map(archive::concat).map(home::resolve).anyMatch(Files::exists);
+        Files.exists(home.resolve("lib/tidemark-" + System.getProperty("java.version") + ".aot"));
     return new Tidemark(
         launcher.toString(),
         "%s, %s a shipped class archive for this JDK"

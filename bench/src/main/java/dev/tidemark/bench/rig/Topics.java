@@ -145,12 +145,11 @@ public record Topics(Cluster cluster) {
         () -> {
           List<Callable<Set<TopicPartition>>> writes = new ArrayList<>();
           byLeader(left, via)
-              .forEach(
-                  (leader, led) -> {
-                    if (leader > 0 && leader != avoided) {
-                      writes.add(() -> ONE_RECORD.writeTo(cluster.endpoint(leader), led));
-                    }
-                  });
+              .forEach((leader, led) -> {
+                if (leader > 0 && leader != avoided) {
+                  writes.add(() -> ONE_RECORD.writeTo(cluster.endpoint(leader), led));
+                }
+              });
           Tasks.all(0, writes).forEach(left::removeAll);
           return left.isEmpty();
         });
@@ -161,9 +160,8 @@ public record Topics(Cluster cluster) {
       throws Exception {
     Map<Integer, Set<TopicPartition>> groups = new HashMap<>();
     states(partitions, via)
-        .forEach(
-            (partition, state) ->
-                groups.computeIfAbsent(state.leaderId(), id -> new HashSet<>()).add(partition));
+        .forEach((partition, state) ->
+            groups.computeIfAbsent(state.leaderId(), id -> new HashSet<>()).add(partition));
     return groups;
   }
 

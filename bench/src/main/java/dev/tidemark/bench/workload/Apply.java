@@ -10,10 +10,6 @@ import java.util.stream.IntStream;
 
 /** How long {@code tidemark apply} takes for a large file. The same command changes Kafka. */
 final class Apply extends Workload {
-  private static final String TOPIC =
-      "  app-%d: {partitions: 3, replication-factor: 3, configs: {retention.ms: 86400000}}\n";
-  private static final String ACL =
-      "  - {principal: 'User:user-%d', group: group-%d, operations: read}\n";
 
   Apply() {
     super(
@@ -30,10 +26,17 @@ final class Apply extends Workload {
   void run(Trial trial) throws Exception {
     String launcher = Tidemark.of(trial.rig, trial.checkout.release(trial.rig)).launcher();
     StringBuilder text = new StringBuilder("topics:\n");
-    IntStream.range(0, trial.sizing.count(1_000)).forEach(i -> text.append(TOPIC.formatted(i)));
+    IntStream.range(0, trial.sizing.count(1_000))
+        .forEach(i ->
+            text.append(
+                "  app-%d: {partitions: 3, replication-factor: 3, configs: {retention.ms: 86400000}}\n"
+                    .formatted(i)));
     text.append("acls:\n");
     IntStream.range(0, trial.sizing.count(5_000))
-        .forEach(i -> text.append(ACL.formatted(i % 100, i)));
+        .forEach(i ->
+            text.append(
+                "  - {principal: 'User:user-%d', group: group-%d, operations: read}\n"
+                    .formatted(i % 100, i)));
     Path file = Files.writeString(trial.rig.newDirectory("apply").resolve("cluster.yaml"), text);
     for (int round = 0; round < trial.sizing.rounds(3); round++) {
       try (Cluster cluster = trial.newCluster(ClusterSpec.THREE_NODES.with(Acls.AUTHORIZER))) {

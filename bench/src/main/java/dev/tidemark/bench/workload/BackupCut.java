@@ -88,13 +88,12 @@ final class BackupCut extends Workload {
     AtomicBoolean isStopping = new AtomicBoolean();
     try (var writer = new RoundRobinWriter(clients::producer, topics.get(0))) {
       Future<?> load =
-          Tasks.start(
-              () -> {
-                while (!isStopping.get()) {
-                  writer.pace(LOAD_PER_SECOND, 2);
-                }
-                return null;
-              });
+          Tasks.start(() -> {
+            while (!isStopping.get()) {
+              writer.pace(LOAD_PER_SECOND, 2);
+            }
+            return null;
+          });
       try {
         Trial.sleep(trial.sizing.maxWarmUpSeconds(30));
         long before = writer.acknowledged();

@@ -138,10 +138,9 @@ final class Balance extends Workload {
         new TreeMap<>(cluster.admin().describeLogDirs(BROKERS).allDescriptions().get()).values()) {
       Map<TopicPartition, Long> sizes = new HashMap<>();
       dirs.values()
-          .forEach(
-              dir ->
-                  dir.replicaInfos()
-                      .forEach((partition, replica) -> sizes.put(partition, replica.size())));
+          .forEach(dir ->
+              dir.replicaInfos()
+                  .forEach((partition, replica) -> sizes.put(partition, replica.size())));
       sizes.keySet().removeIf(one -> !one.topic().contains("balanced"));
       brokers.add(sizes);
     }
@@ -171,13 +170,12 @@ final class Balance extends Workload {
     Map<TopicPartition, Optional<NewPartitionReassignment>> moves = new HashMap<>();
     MOVE.matcher(plan)
         .results()
-        .forEach(
-            move ->
-                moves.put(
-                    new TopicPartition(move.group(1), Integer.parseInt(move.group(2))),
-                    Optional.of(
-                        new NewPartitionReassignment(
-                            Stream.of(move.group(3).split(",")).map(Integer::valueOf).toList()))));
+        .forEach(move ->
+            moves.put(
+                new TopicPartition(move.group(1), Integer.parseInt(move.group(2))),
+                Optional.of(
+                    new NewPartitionReassignment(
+                        Stream.of(move.group(3).split(",")).map(Integer::valueOf).toList()))));
     admin.alterPartitionReassignments(moves).all().get();
     cluster.await(
         "the end of the moves",

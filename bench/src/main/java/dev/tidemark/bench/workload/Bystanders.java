@@ -84,15 +84,14 @@ final class Bystanders implements AutoCloseable {
     Map<TopicPartition, Integer> epochs = cluster.topics().leaderEpochs(topic, via);
     probes.values().forEach(all -> all.forEach(Probe::reset));
     event.call();
-    probes.forEach(
-        (kind, all) -> {
-          Probe.Outcome seen = Probe.Outcome.of(all);
-          trial.record(title + ", failed " + kind, seen.failed());
-          trial.record(title + ", longest pause of " + kind + ", ms", seen.longestPauseMs());
-          if (seen.failed() > 0) {
-            trial.note(title + ": " + kind + " failed with " + seen.failures() + ".");
-          }
-        });
+    probes.forEach((kind, all) -> {
+      Probe.Outcome seen = Probe.Outcome.of(all);
+      trial.record(title + ", failed " + kind, seen.failed());
+      trial.record(title + ", longest pause of " + kind + ", ms", seen.longestPauseMs());
+      if (seen.failed() > 0) {
+        trial.note(title + ": " + kind + " failed with " + seen.failures() + ".");
+      }
+    });
     epochs.keySet().removeAll(leftOut);
     epochs.entrySet().removeAll(cluster.topics().leaderEpochs(topic, via).entrySet());
     trial.record(title + ", partitions with an election", epochs.size());

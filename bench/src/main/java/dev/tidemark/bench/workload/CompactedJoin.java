@@ -94,14 +94,13 @@ final class CompactedJoin extends Workload {
       fillAndCompact(keys * 3 / 4, keys);
       restoreDefaults();
       Future<?> measurement =
-          Tasks.start(
-              () -> {
-                join();
-                if (trial.product() instanceof Tidemark) {
-                  compare();
-                }
-                return null;
-              });
+          Tasks.start(() -> {
+            join();
+            if (trial.product() instanceof Tidemark) {
+              compare();
+            }
+            return null;
+          });
       try (var producer = cluster.clients().producer()) {
         while (!measurement.isDone()) {
           List<Future<?>> writes = new ArrayList<>();
@@ -138,7 +137,7 @@ final class CompactedJoin extends Workload {
     private void fillAndCompact(int from, int to) throws Exception {
       try (var producer = cluster.clients().with("batch.size", 1 << 16).producer()) {
         for (int i = from; i < to; i++) {
-          var unused =
+          var _ =
               producer.send(
                   new ProducerRecord<>(
                       topic.name(), key(i), i % KEYS_PER_TOMBSTONE == 0 ? null : new byte[20]));

@@ -135,11 +135,10 @@ final class Console extends Workload {
       String prefix = "paint " + page + " ";
       lines.stream()
           .filter(line -> line.startsWith(prefix))
-          .forEach(
-              line ->
-                  trial.record(
-                      "Paint of " + title + ", ms",
-                      Double.parseDouble(line.substring(prefix.length()))));
+          .forEach(line ->
+              trial.record(
+                  "Paint of " + title + ", ms",
+                  Double.parseDouble(line.substring(prefix.length()))));
       recordCpu(trial, cluster, title);
     }
     cluster.await("the browser's exit", () -> !browser.isAlive());

@@ -29,18 +29,17 @@ final class KernelWriteBack {
 
   /** The first sync comes after half an interval, so that a minute of load includes two. */
   static Future<?> imitateDefaultUntil(Future<?> load, Rig rig) {
-    return Tasks.start(
-        () -> {
-          for (int seconds = DEFAULT_SECONDS / 2;
-              isLate() && !load.isDone();
-              seconds = DEFAULT_SECONDS) {
-            try {
-              load.get(seconds, TimeUnit.SECONDS);
-            } catch (TimeoutException e) {
-              rig.run("sync");
-            }
-          }
-          return null;
-        });
+    return Tasks.start(() -> {
+      for (int seconds = DEFAULT_SECONDS / 2;
+          isLate() && !load.isDone();
+          seconds = DEFAULT_SECONDS) {
+        try {
+          load.get(seconds, TimeUnit.SECONDS);
+        } catch (TimeoutException e) {
+          rig.run("sync");
+        }
+      }
+      return null;
+    });
   }
 }

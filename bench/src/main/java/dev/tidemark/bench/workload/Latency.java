@@ -61,7 +61,7 @@ final class Latency extends Workload {
           earlierRecords.addAndGet(discardedMs.length);
           return (double) RECORDS_PER_SECOND;
         };
-    var unused = round.call(); // every new topic needs one, even on a warm cluster
+    var _ = round.call(); // every new topic needs one, even on a warm cluster
     WarmUp.untilSteady(trial, cluster, "The paced load", 40, round);
 
     Usage before = cluster.usage();
@@ -119,11 +119,10 @@ final class Latency extends Workload {
       trial.note(
           pauses.stream()
               .limit(20)
-              .map(
-                  one ->
-                      "%d ms at %s (steal time %d ms)"
-                          .formatted(
-                              one.slowestMs, one.due.truncatedTo(ChronoUnit.MILLIS), one.stealMs))
+              .map(one ->
+                  "%d ms at %s (steal time %d ms)"
+                      .formatted(
+                          one.slowestMs, one.due.truncatedTo(ChronoUnit.MILLIS), one.stealMs))
               .collect(Collectors.joining(", ", "The first pauses were ", ".")));
     }
   }

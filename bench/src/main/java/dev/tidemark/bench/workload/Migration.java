@@ -122,11 +122,10 @@ final class Migration extends Workload {
       throws Exception {
     long startNs = System.nanoTime();
     Future<Long> exitNs =
-        Tasks.start(
-            () -> {
-              link.promote(List.of());
-              return System.nanoTime();
-            });
+        Tasks.start(() -> {
+          link.promote(List.of());
+          return System.nanoTime();
+        });
     long lastWriteNs = startNs;
     for (long nowNs = startNs;
         acknowledges(link.source(), partitions) && !exitNs.isDone();

@@ -103,7 +103,7 @@ final class ProductionLoad implements AutoCloseable {
         "The load",
         80,
         () -> {
-          Samples unused = offer(equalRate(), 5);
+          Samples _ = offer(equalRate(), 5);
           return (double) equalRate();
         });
   }

@@ -130,14 +130,13 @@ final class ReadLevels extends Workload {
     List<Callable<Integer>> readers = new ArrayList<>();
     for (int i = 0; i < READERS; i++) {
       int index = i;
-      readers.add(
-          () -> {
-            int served = 0;
-            while (Trial.secondsSince(startNs) < seconds) {
-              served += read.call(index) ? 1 : 0;
-            }
-            return served;
-          });
+      readers.add(() -> {
+        int served = 0;
+        while (Trial.secondsSince(startNs) < seconds) {
+          served += read.call(index) ? 1 : 0;
+        }
+        return served;
+      });
     }
     int served = Tasks.all(seconds, readers).stream().mapToInt(Integer::intValue).sum();
     return served / Trial.secondsSince(startNs);

@@ -53,7 +53,7 @@ final class Schemas extends Workload {
           long startNs = System.nanoTime();
           lookUp(http, count);
           trial.record(label + "load, s", Trial.secondsSince(startNs));
-          Samples unused = lookUpSteadily(http, count, trial.sizing.seconds(10));
+          Samples _ = lookUpSteadily(http, count, trial.sizing.seconds(10));
           Samples latencies = lookUpSteadily(http, count, trial.sizing.seconds(20));
           trial.record(label + "lookup p50, ms", latencies.median());
           trial.record(label + "lookup p99, ms", latencies.percentile(99));
@@ -76,7 +76,7 @@ final class Schemas extends Workload {
         String schema = "{'type':'record','name':'R%d','fields':[%s]}".formatted(id, FIELDS);
         String value =
             "{%s,'id':%d,'schema':'%s'}".formatted(version, id, schema.replace("'", "\\'"));
-        var unused =
+        var _ =
             producer.send(
                 new ProducerRecord<>(
                     TOPIC, json("{'keytype':'SCHEMA'," + version + ",'magic':1}"), json(value)));

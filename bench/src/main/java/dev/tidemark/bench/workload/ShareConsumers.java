@@ -74,12 +74,11 @@ final class ShareConsumers implements AutoCloseable {
             cluster.clients().with("group.id", topic.name()).config(),
             new ByteArrayDeserializer(),
             new ByteArrayDeserializer())) {
-      consumer.setAcknowledgementCommitCallback(
-          (offsets, failure) -> {
-            if (failure == null) {
-              offsets.values().forEach(some -> accepted.addAndGet(some.size()));
-            }
-          });
+      consumer.setAcknowledgementCommitCallback((offsets, failure) -> {
+        if (failure == null) {
+          offsets.values().forEach(some -> accepted.addAndGet(some.size()));
+        }
+      });
       consumer.subscribe(List.of(topic.name()));
       while (!closed) {
         var records = consumer.poll(POLL);
@@ -115,7 +114,7 @@ final class ShareConsumers implements AutoCloseable {
       for (int i = 0; i < count; i++) {
         long dueNs = startNs + i * 1_000_000_000L / recordsPerSecond;
         Tasks.parkUntil(dueNs);
-        var unused =
+        var _ =
             producer.send(
                 new ProducerRecord<>(
                     topic.name(),
@@ -132,7 +131,7 @@ final class ShareConsumers implements AutoCloseable {
     closed = true;
     try {
       for (Future<Boolean> member : members) {
-        Boolean unused = member.get();
+        Boolean _ = member.get();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

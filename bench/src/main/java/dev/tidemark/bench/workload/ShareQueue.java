@@ -68,7 +68,7 @@ final class ShareQueue extends Workload {
           Trial.secondsSince(startNs) < seconds;
           Trial.sleep(0.005)) {
         for (long missing = BACKLOG - sent.get() + consumers.delivered(); missing > 0; missing--) {
-          var unused =
+          var _ =
               producer.send(
                   new ProducerRecord<>(topic.name(), value)); // a lost record ends in a timeout
           sent.incrementAndGet();

@@ -100,15 +100,14 @@ final class SpreadTopic implements AutoCloseable {
   private Window flood(double seconds) throws Exception {
     long atStart = writer.acknowledged();
     Window window =
-        writer.flood(
-            () -> {
-              boolean hasFullBatches = awaitFullBatches(atStart);
-              Usage before = cluster.usage();
-              long earlier = writer.acknowledged();
-              Trial.sleep(seconds);
-              Usage used = cluster.usage().since(before);
-              return new Window(writer.acknowledged() - earlier, used, hasFullBatches);
-            });
+        writer.flood(() -> {
+          boolean hasFullBatches = awaitFullBatches(atStart);
+          Usage before = cluster.usage();
+          long earlier = writer.acknowledged();
+          Trial.sleep(seconds);
+          Usage used = cluster.usage().since(before);
+          return new Window(writer.acknowledged() - earlier, used, hasFullBatches);
+        });
     settle();
     return window;
   }

@@ -37,7 +37,7 @@ final class ThreadShares extends Workload {
         for (int id = 1; id <= cluster.size(); id++) {
           before.add(cluster.threadUsage(id));
         }
-        Samples unused = load.offer(load.equalRate(), trial.sizing.seconds(20));
+        Samples _ = load.offer(load.equalRate(), trial.sizing.seconds(20));
         Map<String, Double> largest = new TreeMap<>();
         for (int id = 1; id <= cluster.size(); id++) {
           ThreadUsage used = cluster.threadUsage(id).since(before.get(id - 1));
@@ -53,11 +53,10 @@ final class ThreadShares extends Workload {
     double busiest = shares.values().stream().max(Double::compare).orElse(Double.NaN);
     trial.record("The busiest thread, % of the CPU", 100 * busiest);
     trial.record("The bound that it sets, cores", 1 / busiest);
-    shares.forEach(
-        (name, share) -> {
-          if (share >= MIN_LISTED_SHARE) {
-            trial.record(name + ", % of the CPU", 100 * share);
-          }
-        });
+    shares.forEach((name, share) -> {
+      if (share >= MIN_LISTED_SHARE) {
+        trial.record(name + ", % of the CPU", 100 * share);
+      }
+    });
   }
 }

@@ -39,10 +39,8 @@ final class TieredTraffic extends Workload {
     Topic topic = setup.topics.create(1, 1, TieredSetup.keeping(1, SEGMENT_BYTES));
     long records = WriteLoad.fill(topic, trial.sizing.count(2_000));
     long tiered = records - SEGMENT_BYTES / 1_000;
-    TieredSetup.await(
-        () ->
-            setup.offsets(topic.partitions(), OffsetSpec.earliestLocal()).iterator().next()
-                >= tiered);
+    TieredSetup.await(() ->
+        setup.offsets(topic.partitions(), OffsetSpec.earliestLocal()).iterator().next() >= tiered);
     setup.cluster.stop(1);
     setup.launch(1);
     setup.topics.awaitIsr(topic.partitions(), 2, 3);

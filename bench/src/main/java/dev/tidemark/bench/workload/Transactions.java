@@ -96,9 +96,8 @@ final class Transactions extends Workload {
       List<Callable<List<Double>>> loops = new ArrayList<>();
       for (int i = 0; i < count; i++) {
         int turn = i;
-        loops.add(
-            () ->
-                loop(all.get(turn), records, seconds, done -> (turn + done * count) * gapSeconds));
+        loops.add(() ->
+            loop(all.get(turn), records, seconds, done -> (turn + done * count) * gapSeconds));
       }
       return Tasks.all(seconds, loops).stream().flatMap(List::stream).toList();
     }
@@ -121,7 +120,7 @@ final class Transactions extends Workload {
         for (int i = 0; i < records; i++) {
           int partition = (commitsMs.size() + i) % PARTITIONS;
           // A failed send fails the commit.
-          var unused = producer.send(new ProducerRecord<>(topic, partition, null, value));
+          var _ = producer.send(new ProducerRecord<>(topic, partition, null, value));
         }
         long commitNs = System.nanoTime();
         // Otherwise the client can send EndTxn first; see docs/develop/transactions.md.

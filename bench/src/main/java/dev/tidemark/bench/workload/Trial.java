@@ -54,14 +54,13 @@ public final class Trial {
     String failure = limit.isNegative() ? "Not started, because the time limit had passed." : null;
     if (failure == null) {
       Future<?> task =
-          Tasks.start(
-              () -> {
-                deleteLeftovers();
-                // Keeps the flush of an earlier workload's dirty pages out of the measurement.
-                rig.run("sync");
-                workload.run(this);
-                return null;
-              });
+          Tasks.start(() -> {
+            deleteLeftovers();
+            // Keeps the flush of an earlier workload's dirty pages out of the measurement.
+            rig.run("sync");
+            workload.run(this);
+            return null;
+          });
       try {
         task.get(limit.toMillis(), TimeUnit.MILLISECONDS);
       } catch (ExecutionException e) {

@@ -52,14 +52,10 @@ final class AclListCommand extends AdminCommand {
             .toList();
     print(
         await(admin.describeAcls(AclBindingFilter.ANY).values()).stream()
-            .filter(
-                acl ->
-                    filters.isEmpty()
-                        || filters.stream().anyMatch(one -> one.matches(acl.pattern())))
-            .filter(
-                acl ->
-                    principal == null
-                        || List.of(principal, "User:*").contains(acl.entry().principal()))
+            .filter(acl ->
+                filters.isEmpty() || filters.stream().anyMatch(one -> one.matches(acl.pattern())))
+            .filter(acl ->
+                principal == null || List.of(principal, "User:*").contains(acl.entry().principal()))
             .toList(),
         output);
   }

@@ -123,16 +123,15 @@ final class AclOptions {
           supported.stream()
               .filter(operation -> operation.name().replace("_", "").equalsIgnoreCase(plain))
               .findFirst()
-              .orElseThrow(
-                  () ->
-                      CommandException.usage(
-                          "'%s' is not an operation on a %s; use %s"
-                              .formatted(
-                                  name,
-                                  AclListCommand.word(type),
-                                  supported.stream()
-                                      .map(AclListCommand::word)
-                                      .collect(Collectors.joining(", "))))));
+              .orElseThrow(() ->
+                  CommandException.usage(
+                      "'%s' is not an operation on a %s; use %s"
+                          .formatted(
+                              name,
+                              AclListCommand.word(type),
+                              supported.stream()
+                                  .map(AclListCommand::word)
+                                  .collect(Collectors.joining(", "))))));
     }
     if (producer && (type == ResourceType.TOPIC || type == ResourceType.TRANSACTIONAL_ID)) {
       all.add(AclOperation.WRITE);

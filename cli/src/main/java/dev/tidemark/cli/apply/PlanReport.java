@@ -36,11 +36,10 @@ record PlanReport(Plan plan, Declaration file, OutputOptions output) {
   private List<String> remarks() {
     List<String> lines = new ArrayList<>(notes());
     plan.kept()
-        .forEach(
-            (kind, names) ->
-                lines.add(
-                    "The file lacks these %s, which stay without --prune %1$s: %s."
-                        .formatted(kind, Phrases.firstAndCount(names))));
+        .forEach((kind, names) ->
+            lines.add(
+                "The file lacks these %s, which stay without --prune %1$s: %s."
+                    .formatted(kind, Phrases.firstAndCount(names))));
     return lines;
   }
 
@@ -51,14 +50,10 @@ record PlanReport(Plan plan, Declaration file, OutputOptions output) {
         .filter(change -> change.kind().section() == Kind.TOPICS)
         .map(Change::name)
         .distinct()
-        .forEach(
-            name ->
-                warnings(file.topics().get(name))
-                    .forEach(
-                        text ->
-                            topicsByWarning
-                                .computeIfAbsent(text, key -> new ArrayList<>())
-                                .add(name)));
+        .forEach(name ->
+            warnings(file.topics().get(name))
+                .forEach(text ->
+                    topicsByWarning.computeIfAbsent(text, key -> new ArrayList<>()).add(name)));
     topicsByWarning.forEach(
         (text, names) -> lines.add(text + " (Topic " + Phrases.firstAndCount(names) + ".)"));
     return lines;
@@ -75,14 +70,13 @@ record PlanReport(Plan plan, Declaration file, OutputOptions output) {
   void printOutcome(boolean isApplied) {
     List<Entry> entries =
         plan.changes().stream()
-            .map(
-                one ->
-                    new Entry(
-                        one.action().name().toLowerCase(Locale.ROOT),
-                        one.kind().toString(),
-                        one.name(),
-                        one.detail(),
-                        one.dropsRecords()))
+            .map(one ->
+                new Entry(
+                    one.action().name().toLowerCase(Locale.ROOT),
+                    one.kind().toString(),
+                    one.name(),
+                    one.detail(),
+                    one.dropsRecords()))
             .toList();
     Map<String, List<String>> kept = new LinkedHashMap<>();
     plan.kept().forEach((kind, names) -> kept.put(kind.toString(), names));

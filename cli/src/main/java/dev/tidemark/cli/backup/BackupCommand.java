@@ -116,7 +116,7 @@ public final class BackupCommand implements Callable<Integer> {
     StopSignal signal = new StopSignal(schedule.every != null);
     try (signal) {
       if (schedule.every == null) {
-        long unused = backUp(root, 0);
+        long _ = backUp(root, 0);
       } else {
         new BackupSchedule(schedule.every, BackupSchedule.Timer.SYSTEM, this::report)
             .run(minAgeMs -> backUp(root, minAgeMs));
@@ -185,7 +185,7 @@ public final class BackupCommand implements Callable<Integer> {
   private void report(Exception failure) {
     CommandLine line = requireNonNull(spec).commandLine();
     try {
-      int unused =
+      int _ =
           line.getExecutionExceptionHandler()
               .handleExecutionException(failure, line, line.getParseResult());
     } catch (Exception e) {

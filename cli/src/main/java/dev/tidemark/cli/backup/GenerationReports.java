@@ -68,9 +68,8 @@ final class GenerationReports {
   /** For standard error, since scripts read the output. */
   private static List<String> warningsOf(Generation generation) {
     return generation.flaws().stream()
-        .map(
-            flaw ->
-                TextTable.escape("Warning: generation %d %s.".formatted(generation.number(), flaw)))
+        .map(flaw ->
+            TextTable.escape("Warning: generation %d %s.".formatted(generation.number(), flaw)))
         .toList();
   }
 

@@ -52,7 +52,7 @@ final class StoreOptions {
       S3Location unusedLocation = S3Options.location(target);
       var unusedConfig = s3.config(S3Settings.environment(), Duration.ZERO);
     } else {
-      Path unused = directory(target);
+      Path _ = directory(target);
     }
   }
 

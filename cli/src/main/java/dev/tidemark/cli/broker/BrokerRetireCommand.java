@@ -65,10 +65,8 @@ final class BrokerRetireCommand extends MoveCommand {
     checkRemainingVoters(admin, ids);
     List<Node> running =
         cluster.state().brokers().stream()
-            .filter(
-                one ->
-                    ids.contains(one.id())
-                        && !cluster.ids(ClusterModel.State.DOWN).contains(one.id()))
+            .filter(one ->
+                ids.contains(one.id()) && !cluster.ids(ClusterModel.State.DOWN).contains(one.id()))
             .toList();
     for (Node node : running) {
       warnOfLostTails(node);
@@ -110,7 +108,7 @@ final class BrokerRetireCommand extends MoveCommand {
       throws CommandException, IOException, InterruptedException {
     // Once it has listed the brokers, it can do without the bootstrap server, which may stop.
     ClusterCalls calls = bootstrap.calls();
-    var unused = calls.brokers();
+    var _ = calls.brokers();
     Predicate<ClusterModel.Partition> isHosted = one -> !Collections.disjoint(one.replicas(), ids);
     moves(admin, Moves.Style.SUMMARY).start(cluster, plan, isHosted).awaitIfAsked();
     for (int round = 1; !options.dryRun; round++) {

@@ -57,7 +57,7 @@ final class BrokerUnregisterCommand extends AdminCommand {
       throw CommandException.failed(
           "broker " + id + " is still running and would register again; stop it first");
     }
-    Void unused = await(admin.unregisterBroker(id).all());
+    Void _ = await(admin.unregisterBroker(id).all());
     System.out.println("Unregistered broker " + id + ".");
     if (!offline.isEmpty()) {
       System.out.printf(

@@ -81,15 +81,14 @@ public final class LogDirsCommand extends AdminCommand {
   private Map<String, @Nullable Object> dirDocument(String path, LogDirDescription dir) {
     List<Object> partitions = new ArrayList<>();
     replicas(dir)
-        .forEach(
-            (partition, replica) -> {
-              Map<String, Object> one = new LinkedHashMap<>();
-              one.put("partition", partition.toString());
-              one.put("size", replica.size());
-              one.put("offsetLag", replica.offsetLag());
-              one.put("isFuture", replica.isFuture());
-              partitions.add(one);
-            });
+        .forEach((partition, replica) -> {
+          Map<String, Object> one = new LinkedHashMap<>();
+          one.put("partition", partition.toString());
+          one.put("size", replica.size());
+          one.put("offsetLag", replica.offsetLag());
+          one.put("isFuture", replica.isFuture());
+          partitions.add(one);
+        });
     Map<String, @Nullable Object> document = new LinkedHashMap<>();
     document.put("logDir", path);
     document.put("error", dir.error() == null ? null : dir.error().getMessage());
@@ -109,12 +108,11 @@ public final class LogDirsCommand extends AdminCommand {
             Comparator.comparing(TopicPartition::topic)
                 .thenComparingInt(TopicPartition::partition));
     dir.replicaInfos()
-        .forEach(
-            (partition, replica) -> {
-              if (topics.isEmpty() || topics.contains(partition.topic())) {
-                sorted.put(partition, replica);
-              }
-            });
+        .forEach((partition, replica) -> {
+          if (topics.isEmpty() || topics.contains(partition.topic())) {
+            sorted.put(partition, replica);
+          }
+        });
     return sorted;
   }
 
@@ -134,13 +132,12 @@ public final class LogDirsCommand extends AdminCommand {
     }
     TextTable table = new TextTable("  PARTITION", "BYTES", "LAG", "MOVES-HERE");
     replicas(dir)
-        .forEach(
-            (partition, replica) ->
-                table.add(
-                    "  " + partition,
-                    replica.size(),
-                    replica.offsetLag(),
-                    replica.isFuture() ? "yes" : "no"));
+        .forEach((partition, replica) ->
+            table.add(
+                "  " + partition,
+                replica.size(),
+                replica.offsetLag(),
+                replica.isFuture() ? "yes" : "no"));
     table.print();
   }
 

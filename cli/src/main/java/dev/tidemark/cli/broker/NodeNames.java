@@ -25,9 +25,8 @@ final class NodeNames {
     QuorumInfo quorum = AdminCommand.await(admin.describeMetadataQuorum().quorumInfo());
     quorum
         .nodes()
-        .forEach(
-            (id, node) ->
-                node.endpoints().forEach(one -> nodes.add(new Node(id, one.host(), one.port()))));
+        .forEach((id, node) ->
+            node.endpoints().forEach(one -> nodes.add(new Node(id, one.host(), one.port()))));
     Set<Integer> known = new HashSet<>(ClusterState.ids(nodes));
     quorum.voters().forEach(voter -> known.add(voter.replicaId()));
     cluster.model().partitions().forEach(one -> known.addAll(one.replicas()));
@@ -49,10 +48,9 @@ final class NodeNames {
   private static int byAddress(List<Node> nodes, String name) throws CommandException {
     List<Integer> found =
         nodes.stream()
-            .filter(
-                one ->
-                    name.equalsIgnoreCase(one.host())
-                        || name.equalsIgnoreCase(Utils.formatAddress(one.host(), one.port())))
+            .filter(one ->
+                name.equalsIgnoreCase(one.host())
+                    || name.equalsIgnoreCase(Utils.formatAddress(one.host(), one.port())))
             .map(Node::id)
             .distinct()
             .toList();

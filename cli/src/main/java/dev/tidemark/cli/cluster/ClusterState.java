@@ -73,13 +73,12 @@ public record ClusterState(List<Node> brokers, Map<TopicPartition, TopicPartitio
    */
   public Map<TopicPartition, List<Integer>> replicas(int onBroker) {
     Map<TopicPartition, List<Integer>> found = new TreeMap<>(ORDER);
-    partitions.forEach(
-        (partition, info) -> {
-          List<Integer> ids = ids(info.replicas());
-          if (onBroker < 0 || ids.contains(onBroker)) {
-            found.put(partition, ids);
-          }
-        });
+    partitions.forEach((partition, info) -> {
+      List<Integer> ids = ids(info.replicas());
+      if (onBroker < 0 || ids.contains(onBroker)) {
+        found.put(partition, ids);
+      }
+    });
     return found;
   }
 

@@ -62,12 +62,11 @@ public final class Groups {
       throws CommandException, InterruptedException {
     Map<TopicPartition, Long> offsets = new HashMap<>();
     AdminCommand.await(admin.listConsumerGroupOffsets(name).partitionsToOffsetAndMetadata())
-        .forEach(
-            (partition, offset) -> {
-              if (offset != null) {
-                offsets.put(partition, offset.offset());
-              }
-            });
+        .forEach((partition, offset) -> {
+          if (offset != null) {
+            offsets.put(partition, offset.offset());
+          }
+        });
     return offsets;
   }
 

@@ -95,7 +95,7 @@ public final class Topics {
   public static boolean exists(Admin admin, String name)
       throws CommandException, InterruptedException {
     try {
-      TopicDescription unused = describe(admin, name);
+      TopicDescription _ = describe(admin, name);
       return true;
     } catch (CommandException e) {
       if (isUnknown(e)) {
@@ -109,7 +109,7 @@ public final class Topics {
   public static void requireAll(Admin admin, Collection<String> names)
       throws CommandException, InterruptedException {
     for (String name : names) {
-      TopicDescription unused = describe(admin, name);
+      TopicDescription _ = describe(admin, name);
     }
   }
 

@@ -37,20 +37,19 @@ final class BootstrapChoice {
     for (int i = 0; i < addresses.size() && !chosen.isDone(); i++) {
       ServerAddress address = addresses.get(i);
       CompletableFuture<Boolean> probe =
-          ClusterCalls.async(
-              () -> {
-                try {
-                  BootstrapProbe.check(address, caller, advice);
-                  return chosen.complete(address);
-                } catch (IOException e) {
-                  failures.put(address, e);
-                  return false;
-                } catch (CommandException | RuntimeException e) {
-                  return chosen.completeExceptionally(e);
-                }
-              });
+          ClusterCalls.async(() -> {
+            try {
+              BootstrapProbe.check(address, caller, advice);
+              return chosen.complete(address);
+            } catch (IOException e) {
+              failures.put(address, e);
+              return false;
+            } catch (CommandException | RuntimeException e) {
+              return chosen.completeExceptionally(e);
+            }
+          });
       probes.add(probe);
-      boolean unused = endsWithin(CompletableFuture.anyOf(probe, chosen), headStartMs);
+      boolean _ = endsWithin(CompletableFuture.anyOf(probe, chosen), headStartMs);
     }
     CompletableFuture<Object> settled =
         CompletableFuture.anyOf(

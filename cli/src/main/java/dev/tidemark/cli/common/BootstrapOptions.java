@@ -63,7 +63,7 @@ public final class BootstrapOptions {
     fresh.commandConfig = commandConfig;
     fresh.advice = advice;
     fresh.caller = Caller.of(fresh.configs());
-    List<ServerAddress> unused = fresh.addresses();
+    List<ServerAddress> _ = fresh.addresses();
     return fresh;
   }
 
@@ -142,7 +142,7 @@ public final class BootstrapOptions {
       caller = Caller.of(all);
       responding = null;
     }
-    ServerAddress unused = requireBroker();
+    ServerAddress _ = requireBroker();
     return properties;
   }
 

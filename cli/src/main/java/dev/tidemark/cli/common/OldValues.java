@@ -35,10 +35,9 @@ public record OldValues(List<String> lines) {
           keys.stream()
               .map(config::get)
               .filter(one -> one != null && one.value() != null)
-              .map(
-                  one ->
-                      "%s was %s%s."
-                          .formatted(one.name(), one.value(), one.isDefault() ? " by default" : ""))
+              .map(one ->
+                  "%s was %s%s."
+                      .formatted(one.name(), one.value(), one.isDefault() ? " by default" : ""))
               .toList());
     } catch (CommandException e) {
       return UNKNOWN;
@@ -55,14 +54,13 @@ public record OldValues(List<String> lines) {
           new TreeMap<>(quotas)
               .entrySet().stream()
                   .filter(one -> keys.contains(one.getKey()))
-                  .map(
-                      one ->
-                          "%s was %s."
-                              .formatted(
-                                  one.getKey(),
-                                  BigDecimal.valueOf(one.getValue())
-                                      .stripTrailingZeros()
-                                      .toPlainString()))
+                  .map(one ->
+                      "%s was %s."
+                          .formatted(
+                              one.getKey(),
+                              BigDecimal.valueOf(one.getValue())
+                                  .stripTrailingZeros()
+                                  .toPlainString()))
                   .toList());
     } catch (CommandException e) {
       return UNKNOWN;

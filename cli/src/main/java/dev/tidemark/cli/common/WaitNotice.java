@@ -46,7 +46,7 @@ public final class WaitNotice implements AutoCloseable {
 
   static WaitNotice start(Callable<Optional<String>> check) {
     WaitNotice notice = new WaitNotice(check);
-    var unused =
+    var _ =
         notice.watcher.scheduleWithFixedDelay(
             notice::check, FIRST_CHECK_MS, CHECK_INTERVAL_MS, TimeUnit.MILLISECONDS);
     return notice;
@@ -89,7 +89,7 @@ public final class WaitNotice implements AutoCloseable {
 
   @Override
   public synchronized void close() {
-    var unused = watcher.shutdownNow();
+    var _ = watcher.shutdownNow();
   }
 
   /** Takes a survey, and says whom it waits for. */

@@ -40,10 +40,9 @@ final class ConfigSetCommand extends AdminCommand {
   protected void run(Admin admin) throws CommandException, InterruptedException {
     List<AlterConfigOp> changes =
         configs.entrySet().stream()
-            .map(
-                one ->
-                    new AlterConfigOp(
-                        new ConfigEntry(one.getKey(), one.getValue()), AlterConfigOp.OpType.SET))
+            .map(one ->
+                new AlterConfigOp(
+                    new ConfigEntry(one.getKey(), one.getValue()), AlterConfigOp.OpType.SET))
             .toList();
     ConfigResource resource = target.resource(admin);
     OldValues old = OldValues.ofConfigs(admin, resource, configs.keySet());

@@ -28,19 +28,17 @@ record DevAdmin(int port, Map<String, String> security) {
       TopicPartitionInfo state =
           admin.describeTopics(List.of(partition.topic())).allTopicNames().get().values().stream()
               .flatMap(topic -> topic.partitions().stream())
-              .filter(
-                  one ->
-                      one.partition() == partition.partition()
-                          && one.isr().stream().anyMatch(node -> node.id() == broker))
+              .filter(one ->
+                  one.partition() == partition.partition()
+                      && one.isr().stream().anyMatch(node -> node.id() == broker))
               .findAny()
-              .orElseThrow(
-                  () ->
-                      DevActions.rejected(
-                          "Broker "
-                              + broker
-                              + " is not in the ISR of "
-                              + partition
-                              + ". Let it catch up first."));
+              .orElseThrow(() ->
+                  DevActions.rejected(
+                      "Broker "
+                          + broker
+                          + " is not in the ISR of "
+                          + partition
+                          + ". Let it catch up first."));
       List<Integer> order =
           state.replicas().stream()
               .map(Node::id)

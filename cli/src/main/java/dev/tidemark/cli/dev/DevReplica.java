@@ -39,11 +39,9 @@ record DevReplica(BrokerProcess broker, TopicPartition partition) {
   }
 
   private boolean isStepping() throws IOException, InterruptedException {
-    return broker.query(
-        node ->
-            node.replica(partition.topic(), partition.partition())
-                    instanceof PartitionFollower follower
-                && follower.hold() == FetchHold.ONE_FETCH);
+    return broker.query(node ->
+        node.replica(partition.topic(), partition.partition()) instanceof PartitionFollower follower
+            && follower.hold() == FetchHold.ONE_FETCH);
   }
 
   void keepLaggards(boolean keep) throws IOException, InterruptedException {
@@ -83,15 +81,14 @@ record DevReplica(BrokerProcess broker, TopicPartition partition) {
   private <T> void change(Class<T> role, String roleName, Consumer<T> action)
       throws IOException, InterruptedException {
     boolean found =
-        broker.query(
-            node -> {
-              Optional<T> replica =
-                  Optional.ofNullable(node.replica(partition.topic(), partition.partition()))
-                      .filter(role::isInstance)
-                      .map(role::cast);
-              replica.ifPresent(action);
-              return replica.isPresent();
-            });
+        broker.query(node -> {
+          Optional<T> replica =
+              Optional.ofNullable(node.replica(partition.topic(), partition.partition()))
+                  .filter(role::isInstance)
+                  .map(role::cast);
+          replica.ifPresent(action);
+          return replica.isPresent();
+        });
     if (!found) {
       throw DevActions.rejected(
           "That broker is not " + roleName + " of " + partition + " now. Choose another one.");

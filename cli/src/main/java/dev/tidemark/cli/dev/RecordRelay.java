@@ -53,18 +53,17 @@ final class RecordRelay {
     }
     return CLIENT
         .sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
-        .handle(
-            (response, failure) -> {
-              if (failure != null) {
-                throw DevActions.rejected("The broker went down before it responded.");
-              }
-              return HttpReply.json(
-                  HttpResponseStatus.OK,
-                  json -> {
-                    json.writeNumberField("status", response.statusCode());
-                    json.writeFieldName("body");
-                    json.writeRawValue(response.body());
-                  });
-            });
+        .handle((response, failure) -> {
+          if (failure != null) {
+            throw DevActions.rejected("The broker went down before it responded.");
+          }
+          return HttpReply.json(
+              HttpResponseStatus.OK,
+              json -> {
+                json.writeNumberField("status", response.statusCode());
+                json.writeFieldName("body");
+                json.writeRawValue(response.body());
+              });
+        });
   }
 }

@@ -110,7 +110,7 @@ final class CanaryLoad implements AutoCloseable {
         }
         int sequence = sent.getAndIncrement();
         byte[] value = ByteBuffer.allocate(RECORD_BYTES).putInt(sequence).array();
-        var unused =
+        var _ =
             producer.send(
                 new ProducerRecord<>(partition.topic(), partition.partition(), null, value),
                 (metadata, error) -> {

@@ -29,22 +29,21 @@ public record Candidate(
   /** Ranks the replicas, which are keyed by broker id, with the best candidate first. */
   static List<Candidate> rank(Map<Integer, ReplicaStatus> replicas) {
     Map<Integer, ReplicaReport> logs = new TreeMap<>();
-    replicas.forEach(
-        (id, one) -> {
-          if (one.leaderless() != null) {
-            logs.put(
-                id,
-                new ReplicaReport(
-                    Uuid.ZERO_UUID,
-                    one.partition(),
-                    one.leaderEpoch(),
-                    ReplicaReport.Status.ONLINE,
-                    one.logStartOffset(),
-                    one.logEndOffset(),
-                    one.highWatermark(),
-                    one.leaderless().epochs()));
-          }
-        });
+    replicas.forEach((id, one) -> {
+      if (one.leaderless() != null) {
+        logs.put(
+            id,
+            new ReplicaReport(
+                Uuid.ZERO_UUID,
+                one.partition(),
+                one.leaderEpoch(),
+                ReplicaReport.Status.ONLINE,
+                one.logStartOffset(),
+                one.logEndOffset(),
+                one.highWatermark(),
+                one.leaderless().epochs()));
+      }
+    });
     long leaderEnd =
         replicas.values().stream()
             .map(ReplicaStatus::leaderless)

@@ -111,14 +111,13 @@ public final class Failover {
     // from a concurrent reassignment, which must not be undone.
     elections.reorder(
         moves.stream()
-            .filter(
-                move -> {
-                  PartitionFacts facts = current.get(move.partition());
-                  return !move.isUnclean()
-                      && facts != null
-                      && (facts.replicas().equals(electionOrder(move))
-                          || facts.replicas().equals(move.before().replicas()));
-                })
+            .filter(move -> {
+              PartitionFacts facts = current.get(move.partition());
+              return !move.isUnclean()
+                  && facts != null
+                  && (facts.replicas().equals(electionOrder(move))
+                      || facts.replicas().equals(move.before().replicas()));
+            })
             .toList(),
         move -> move.before().replicas());
   }
@@ -153,19 +152,17 @@ public final class Failover {
         .forEach((partition, reason) -> requireNonNull(states.get(partition)).fail(reason));
     var current = metadata();
     Map<Integer, List<TopicPartition>> bySuccessor = new TreeMap<>();
-    states.forEach(
-        (partition, state) -> {
-          state.onMetadata(current.get(partition), elapsedMs());
-          if (state.awaitsRejoin() && state.successor() >= 0) {
-            bySuccessor.computeIfAbsent(state.successor(), id -> new ArrayList<>()).add(partition);
-          }
-        });
-    bySuccessor.forEach(
-        (id, partitions) -> {
-          for (ReplicaStatus status : replicasOn(id, partitions)) {
-            requireNonNull(states.get(status.topicPartition())).onSuccessor(status, elapsedMs());
-          }
-        });
+    states.forEach((partition, state) -> {
+      state.onMetadata(current.get(partition), elapsedMs());
+      if (state.awaitsRejoin() && state.successor() >= 0) {
+        bySuccessor.computeIfAbsent(state.successor(), id -> new ArrayList<>()).add(partition);
+      }
+    });
+    bySuccessor.forEach((id, partitions) -> {
+      for (ReplicaStatus status : replicasOn(id, partitions)) {
+        requireNonNull(states.get(status.topicPartition())).onSuccessor(status, elapsedMs());
+      }
+    });
   }
 
   private List<ReplicaStatus> replicasOn(int broker, List<TopicPartition> partitions) {

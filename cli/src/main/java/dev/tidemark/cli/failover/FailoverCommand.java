@@ -176,11 +176,10 @@ public final class FailoverCommand implements Callable<Integer> {
         new LostTailCalls(calls.caller()).listAll(after, System.err::println);
     tails
         .values()
-        .removeIf(
-            tail ->
-                tail.leaderEpoch()
-                    <= oldEpochs.getOrDefault(
-                        new TopicPartition(tail.topic(), tail.partition()), Integer.MAX_VALUE));
+        .removeIf(tail ->
+            tail.leaderEpoch()
+                <= oldEpochs.getOrDefault(
+                    new TopicPartition(tail.topic(), tail.partition()), Integer.MAX_VALUE));
     return new FailoverReport(
         true, blockers.isEmpty(), failover.outcomes(), plan.candidates(), tails, blockers);
   }

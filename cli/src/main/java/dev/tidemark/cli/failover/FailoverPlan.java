@@ -66,13 +66,12 @@ public final class FailoverPlan {
     }
     survey
         .partitions()
-        .forEach(
-            (partition, facts) -> {
-              if (facts.replicas().contains(broker)
-                  && (facts.leader() != broker || plan.chooseLeader(partition, facts, to))) {
-                plan.checkIsr(partition, facts, broker);
-              }
-            });
+        .forEach((partition, facts) -> {
+          if (facts.replicas().contains(broker)
+              && (facts.leader() != broker || plan.chooseLeader(partition, facts, to))) {
+            plan.checkIsr(partition, facts, broker);
+          }
+        });
     return plan;
   }
 
@@ -194,10 +193,9 @@ public final class FailoverPlan {
     long remaining =
         controller.voters().stream()
             .filter(id -> id != broker && !controller.laggingVoters().contains(id))
-            .filter(
-                id ->
-                    survey.isServing(id)
-                        || survey.brokers().stream().noneMatch(node -> node.id() == id))
+            .filter(id ->
+                survey.isServing(id)
+                    || survey.brokers().stream().noneMatch(node -> node.id() == id))
             .count();
     if (remaining <= controller.voters().size() / 2) {
       blockers.add(

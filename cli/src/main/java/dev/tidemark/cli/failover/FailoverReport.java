@@ -30,14 +30,13 @@ record FailoverReport(
     TextTable table =
         new TextTable(
             "CANDIDATE", "LAST-EPOCH", "LOG-END-OFFSET", "LOSES-AT-LEAST", "KNOWN-COMMITTED");
-    candidates.forEach(
-        one ->
-            table.add(
-                one.broker(),
-                one.lastEpoch(),
-                one.logEndOffset(),
-                one.lostOffsetsAtLeast(),
-                one.lostCommittedAtLeast()));
+    candidates.forEach(one ->
+        table.add(
+            one.broker(),
+            one.lastEpoch(),
+            one.logEndOffset(),
+            one.lostOffsetsAtLeast(),
+            one.lostCommittedAtLeast()));
     table.print();
     System.out.printf(
         "Losses count offsets. Brokers that are down may hold more, also committed ones.%n%n");
@@ -56,11 +55,10 @@ record FailoverReport(
               ? "No lost tail."
               : "No lost tail is listed so far; that is final once the old leader has rejoined.");
     }
-    lostTails.forEach(
-        (id, tail) ->
-            System.out.printf(
-                "Lost tail %s (%s): from offset %d; records: %s.%n",
-                id, tail.state(), tail.startOffset(), LostTailListCommand.records(tail)));
+    lostTails.forEach((id, tail) ->
+        System.out.printf(
+            "Lost tail %s (%s): from offset %d; records: %s.%n",
+            id, tail.state(), tail.startOffset(), LostTailListCommand.records(tail)));
     if (broker != null) {
       System.out.println(
           "Broker " + broker + (ok ? " may be taken down." : " may NOT be taken down:"));
@@ -85,17 +83,16 @@ record FailoverReport(
                 "PROMOTED-MS",
                 "REJOINED-MS")
             : new TextTable("PARTITION", "FROM", "TO", "LAG");
-    moves.forEach(
-        one ->
-            table.add(
-                one.partition(),
-                one.from() < 0 ? null : one.from(),
-                one.to(),
-                one.lagOffsets(),
-                one.leaderEpoch(),
-                one.fencedMs(),
-                one.promotedMs(),
-                one.rejoinedMs()));
+    moves.forEach(one ->
+        table.add(
+            one.partition(),
+            one.from() < 0 ? null : one.from(),
+            one.to(),
+            one.lagOffsets(),
+            one.leaderEpoch(),
+            one.fencedMs(),
+            one.promotedMs(),
+            one.rejoinedMs()));
     table.print();
   }
 }

@@ -72,11 +72,10 @@ public final class Rehearsal {
   public RehearsalReport run() throws IOException, InterruptedException {
     topic.create(options.replicas(), options.topicConfigs());
     try (Cleanup cleanup =
-        new Cleanup(
-            () -> {
-              loads.forEach(CanaryLoad::close);
-              topic.delete();
-            })) {
+        new Cleanup(() -> {
+          loads.forEach(CanaryLoad::close);
+          topic.delete();
+        })) {
       cleanup.alsoOnExit();
       progress.accept(
           "Writing %d records/s each with acks=1 and acks=all to %s on brokers %s."

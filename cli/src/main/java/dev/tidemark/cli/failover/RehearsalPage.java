@@ -66,10 +66,10 @@ public final class RehearsalPage {
         String.format(
             Locale.ROOT,
             """
-        </table>
-        <p>The plots count records <b class="written">acknowledged (solid)</b> and <b class="read">read (dashed)</b>
-        at %d writes a second. A flat stretch is a gap. The shaded band lasts from the fault to the new leader.</p>
-        """,
+            </table>
+            <p>The plots count records <b class="written">acknowledged (solid)</b> and <b class="read">read (dashed)</b>
+            at %d writes a second. A flat stretch is a gap. The shaded band lasts from the fault to the new leader.</p>
+            """,
             report.recordsPerSecond()));
     report.results().forEach(result -> page.append(plot(report, result)));
     return page.append("</html>\n").toString();
@@ -98,9 +98,9 @@ public final class RehearsalPage {
             String.format(
                 Locale.ROOT,
                 """
-        <h2>acks=%s</h2>
-        <svg viewBox="-60 -24 %d %d" role="img" aria-label="Records over time: writer gap %d ms, reader gap %d ms">
-        """,
+                <h2>acks=%s</h2>
+                <svg viewBox="-60 -24 %d %d" role="img" aria-label="Records over time: writer gap %d ms, reader gap %d ms">
+                """,
                 result.acks(),
                 WIDTH + 90,
                 HEIGHT + 50,
@@ -112,9 +112,9 @@ public final class RehearsalPage {
           String.format(
               Locale.ROOT,
               """
-          <path d="M0 %d h%d" stroke="#8884"/><text x="-8" y="%d" text-anchor="end">%d</text>
-          <text x="%d" y="%d" text-anchor="middle">%.1f s</text>
-          """,
+              <path d="M0 %d h%d" stroke="#8884"/><text x="-8" y="%d" text-anchor="end">%d</text>
+              <text x="%d" y="%d" text-anchor="middle">%.1f s</text>
+              """,
               y,
               WIDTH,
               y + 4,
@@ -137,11 +137,11 @@ public final class RehearsalPage {
         + String.format(
             Locale.ROOT,
             """
-        <path d="M%.1f -4 V%d" stroke="#888"/><text x="%.1f" y="-10" text-anchor="middle">broker %d leads</text>
-        <polyline class="written" points="%s"/>
-        <polyline class="read" points="%s"/>
-        </svg>
-        """,
+            <path d="M%.1f -4 V%d" stroke="#888"/><text x="%.1f" y="-10" text-anchor="middle">broker %d leads</text>
+            <polyline class="written" points="%s"/>
+            <polyline class="read" points="%s"/>
+            </svg>
+            """,
             electedX,
             HEIGHT,
             electedX,

@@ -41,12 +41,9 @@ public record RehearsalVerdict(
             .formatted(
                 passed ? "PASSED" : "FAILED",
                 results.stream()
-                    .map(
-                        one ->
-                            "acks=%s lost %d acknowledged records".formatted(one.acks(), one.lost())
-                                + (one.failed() > 0
-                                    ? " and failed " + one.failed() + " writes"
-                                    : ""))
+                    .map(one ->
+                        "acks=%s lost %d acknowledged records".formatted(one.acks(), one.lost())
+                            + (one.failed() > 0 ? " and failed " + one.failed() + " writes" : ""))
                     .collect(Collectors.joining("; ")),
                 Phrases.number(clusterGapMs / 1e3),
                 Phrases.number(clientGapMs / 1e3));

@@ -132,10 +132,9 @@ final class GroupResetCommand extends AdminCommand {
   private void requirePlausible(List<OffsetTarget> targets) throws CommandException {
     if (position.isOffset()
         && targets.stream()
-            .allMatch(
-                one ->
-                    one.offset() - one.latest() > MAX_NEAR_MISS
-                        && TimeConverter.looksLikeTime(one.offset()))) {
+            .allMatch(one ->
+                one.offset() - one.latest() > MAX_NEAR_MISS
+                    && TimeConverter.looksLikeTime(one.offset()))) {
       throw CommandException.usage(
           "--to %s is far beyond the last offset and looks like a time, so nothing was changed; give latest, @ before an epoch time, or a time such as 2026-01-31T09:00Z"
               .formatted(to));

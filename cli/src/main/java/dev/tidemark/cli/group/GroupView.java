@@ -48,13 +48,12 @@ record GroupView(
     ConsumerGroupDescription group = Groups.describe(admin, name);
     List<Member> members =
         group.members().stream()
-            .map(
-                one ->
-                    new Member(
-                        one.consumerId(),
-                        one.host(),
-                        one.clientId(),
-                        one.assignment().topicPartitions()))
+            .map(one ->
+                new Member(
+                    one.consumerId(),
+                    one.host(),
+                    one.clientId(),
+                    one.assignment().topicPartitions()))
             .toList();
     return new GroupView(
         group.type(),
@@ -72,22 +71,20 @@ record GroupView(
             AdminCommand.await(admin.describeShareGroups(List.of(name)).all()).get(name));
     List<Member> members =
         group.members().stream()
-            .map(
-                one ->
-                    new Member(
-                        one.consumerId(),
-                        one.host(),
-                        one.clientId(),
-                        one.assignment().topicPartitions()))
+            .map(one ->
+                new Member(
+                    one.consumerId(),
+                    one.host(),
+                    one.clientId(),
+                    one.assignment().topicPartitions()))
             .toList();
     Map<TopicPartition, Long> starts = new HashMap<>();
     Map<TopicPartition, Long> lags = new HashMap<>();
     Groups.shareOffsets(admin, name)
-        .forEach(
-            (partition, info) -> {
-              starts.put(partition, info.startOffset());
-              info.lag().ifPresent(lag -> lags.put(partition, lag));
-            });
+        .forEach((partition, info) -> {
+          starts.put(partition, info.startOffset());
+          info.lag().ifPresent(lag -> lags.put(partition, lag));
+        });
     return new GroupView(GroupType.SHARE, group.groupState(), "", members, starts, lags);
   }
 
@@ -98,10 +95,8 @@ record GroupView(
             AdminCommand.await(admin.describeStreamsGroups(List.of(name)).all()).get(name));
     List<Member> members =
         group.members().stream()
-            .map(
-                one ->
-                    new Member(
-                        one.memberId(), one.clientHost(), one.clientId(), inputsOf(group, one)))
+            .map(one ->
+                new Member(one.memberId(), one.clientHost(), one.clientId(), inputsOf(group, one)))
             .toList();
     return new GroupView(
         GroupType.STREAMS,
@@ -119,15 +114,11 @@ record GroupView(
     for (var tasks : member.assignment().activeTasks()) {
       group.subtopologies().stream()
           .filter(one -> one.subtopologyId().equals(tasks.subtopologyId()))
-          .flatMap(
-              one ->
-                  Stream.concat(
-                      one.sourceTopics().stream(), one.repartitionSourceTopics().keySet().stream()))
-          .forEach(
-              topic ->
-                  tasks
-                      .partitions()
-                      .forEach(index -> inputs.add(new TopicPartition(topic, index))));
+          .flatMap(one ->
+              Stream.concat(
+                  one.sourceTopics().stream(), one.repartitionSourceTopics().keySet().stream()))
+          .forEach(topic ->
+              tasks.partitions().forEach(index -> inputs.add(new TopicPartition(topic, index))));
     }
     return inputs;
   }

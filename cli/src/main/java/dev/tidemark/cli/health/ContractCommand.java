@@ -89,11 +89,10 @@ public final class ContractCommand implements Callable<Integer> {
     List<Contract> contracts =
         survey.contracts().stream().filter(one -> isSelected(one.topic())).toList();
     List<String> unmet = new ArrayList<>();
-    requirements.forEach(
-        (text, isMet) ->
-            contracts.stream()
-                .filter(isMet.negate())
-                .forEach(one -> unmet.add(one.topic() + " does not promise " + text)));
+    requirements.forEach((text, isMet) ->
+        contracts.stream()
+            .filter(isMet.negate())
+            .forEach(one -> unmet.add(one.topic() + " does not promise " + text)));
     List<String> unknown = unknown(survey);
     List<TopicPartition> unserved = unserved(survey);
     if (!unserved.isEmpty()) {

@@ -139,12 +139,11 @@ final class BackCopier implements AutoCloseable {
     writer.initTransactions();
     Map<TopicPartition, OffsetAndMetadata> stored = progress.committed(ranges.keySet());
     Map<OffsetSync.Key, OffsetAndMetadata> begun = new HashMap<>();
-    ranges.forEach(
-        (partition, range) -> {
-          if (!range.wasFenced && !hasMetadata(stored.get(partition), range.promotion)) {
-            begun.put(new OffsetSync.Key(id, partition), new OffsetAndMetadata(0, range.begun()));
-          }
-        });
+    ranges.forEach((partition, range) -> {
+      if (!range.wasFenced && !hasMetadata(stored.get(partition), range.promotion)) {
+        begun.put(new OffsetSync.Key(id, partition), new OffsetAndMetadata(0, range.begun()));
+      }
+    });
     GroupOffsets.requireNone(source.offsets().commit(begun));
   }
 
@@ -185,11 +184,10 @@ final class BackCopier implements AutoCloseable {
   private void storeProgress(Map<TopicPartition, Range> ranges)
       throws IOException, InterruptedException {
     Map<OffsetSync.Key, OffsetAndMetadata> finished = new HashMap<>();
-    ranges.forEach(
-        (partition, range) ->
-            finished.put(
-                new OffsetSync.Key(id, partition),
-                new OffsetAndMetadata(reader.position(partition), range.promotion)));
+    ranges.forEach((partition, range) ->
+        finished.put(
+            new OffsetSync.Key(id, partition),
+            new OffsetAndMetadata(reader.position(partition), range.promotion)));
     GroupOffsets.requireNone(source.offsets().commit(finished));
   }
 
@@ -209,29 +207,26 @@ final class BackCopier implements AutoCloseable {
     Map<TopicPartition, OffsetAndMetadata> stored = progress.committed(ranges.keySet());
     reader.assign(ranges.keySet());
     Map<OffsetSync.Key, OffsetAndMetadata> mapped = new HashMap<>();
-    ranges.forEach(
-        (partition, range) -> {
-          OffsetAndMetadata done = stored.get(partition);
-          long next = done != null && done.metadata().equals(range.promotion) ? done.offset() : 0;
-          reader.seek(partition, Math.max(next, range.startOffset));
-        });
+    ranges.forEach((partition, range) -> {
+      OffsetAndMetadata done = stored.get(partition);
+      long next = done != null && done.metadata().equals(range.promotion) ? done.offset() : 0;
+      reader.seek(partition, Math.max(next, range.startOffset));
+    });
     Set<String> topics =
         ranges.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet());
     var current = source.offsets().read(GroupOffsets.groupsOf(groups), topics, false);
-    groups.forEach(
-        (key, offset) -> {
-          Range range = requireNonNull(ranges.get(key.partition()));
-          OffsetAndMetadata done = stored.get(key.partition());
-          boolean hasProgress = hasMetadata(done, range.promotion);
-          long shared = Math.min(offset.offset(), range.sharedEndOffset);
-          boolean isFirstRun =
-              (!hasProgress && !range.wasFenced) || hasMetadata(done, range.begun());
-          boolean isMapped = hasProgress && range.wasFenced;
-          // Otherwise the progress is lost, or the topic was made writable again since.
-          if (isFirstRun || (!isMapped && GroupOffsets.offsetOf(current, key) < shared)) {
-            mapped.put(key, withoutEpoch(shared, offset));
-          }
-        });
+    groups.forEach((key, offset) -> {
+      Range range = requireNonNull(ranges.get(key.partition()));
+      OffsetAndMetadata done = stored.get(key.partition());
+      boolean hasProgress = hasMetadata(done, range.promotion);
+      long shared = Math.min(offset.offset(), range.sharedEndOffset);
+      boolean isFirstRun = (!hasProgress && !range.wasFenced) || hasMetadata(done, range.begun());
+      boolean isMapped = hasProgress && range.wasFenced;
+      // Otherwise the progress is lost, or the topic was made writable again since.
+      if (isFirstRun || (!isMapped && GroupOffsets.offsetOf(current, key) < shared)) {
+        mapped.put(key, withoutEpoch(shared, offset));
+      }
+    });
     commit(mapped);
   }
 
@@ -274,13 +269,12 @@ final class BackCopier implements AutoCloseable {
     // Before the commit: if that fails, the next run maps these offsets again.
     commit(map(chunk, groups));
     Map<TopicPartition, OffsetAndMetadata> done = new HashMap<>();
-    chunk.forEach(
-        (partition, copies) ->
-            done.put(
-                partition,
-                new OffsetAndMetadata(
-                    copies.get(copies.size() - 1).offset + 1,
-                    requireNonNull(ranges.get(partition)).promotion)));
+    chunk.forEach((partition, copies) ->
+        done.put(
+            partition,
+            new OffsetAndMetadata(
+                copies.get(copies.size() - 1).offset + 1,
+                requireNonNull(ranges.get(partition)).promotion)));
     writer.sendOffsetsToTransaction(done, progress.groupMetadata());
     writer.commitTransaction();
     for (var copies : chunk.entrySet()) {

@@ -61,14 +61,13 @@ final class CatchUpWait implements Polling.Check {
       throws CommandException, IOException, InterruptedException {
     Map<TopicPartition, Long> copied = ends;
     Thread.sleep(Math.max(0, unchangedSinceMs + QUIET_MS - LeaderReports.nowMs()));
-    polling.until(
-        () -> {
-          long askedAtMs = LeaderReports.nowMs();
-          String missing = missing();
-          return missing == null && askedAtMs - unchangedSinceMs < QUIET_MS
-              ? "the source has just taken records; stop any super user that writes to it"
-              : missing;
-        });
+    polling.until(() -> {
+      long askedAtMs = LeaderReports.nowMs();
+      String missing = missing();
+      return missing == null && askedAtMs - unchangedSinceMs < QUIET_MS
+          ? "the source has just taken records; stop any super user that writes to it"
+          : missing;
+    });
     return ends.equals(copied);
   }
 

@@ -62,14 +62,12 @@ final class Changes {
   /** Notes the offsets that the next change overwrites, so that it can be undone. */
   void noteOverwritten(Map<OffsetSync.Key, OffsetAndMetadata> offsets) {
     Map<String, Set<String>> byGroup = new TreeMap<>();
-    offsets.forEach(
-        (key, offset) ->
-            byGroup
-                .computeIfAbsent(key.group(), group -> new TreeSet<>())
-                .add(key.partition() + " at " + offset.offset()));
-    byGroup.forEach(
-        (group, old) ->
-            note("Offsets of %s before this change: %s.".formatted(group, String.join(", ", old))));
+    offsets.forEach((key, offset) ->
+        byGroup
+            .computeIfAbsent(key.group(), group -> new TreeSet<>())
+            .add(key.partition() + " at " + offset.offset()));
+    byGroup.forEach((group, old) ->
+        note("Offsets of %s before this change: %s.".formatted(group, String.join(", ", old))));
   }
 
   /**

@@ -85,14 +85,13 @@ record CopyBackChecks(String link, Site local, Site source, List<TopicFacts> top
       throws IOException, InterruptedException {
     Map<TopicPartition, Long> progress = new HashMap<>();
     read(source, Set.of(BackCopier.idOf(link)))
-        .forEach(
-            (key, done) -> {
-              BackCopier.Range range = ranges.get(key.partition());
-              if (range != null
-                  && List.of(range.promotion(), range.begun()).contains(done.metadata())) {
-                progress.put(key.partition(), done.offset());
-              }
-            });
+        .forEach((key, done) -> {
+          BackCopier.Range range = ranges.get(key.partition());
+          if (range != null
+              && List.of(range.promotion(), range.begun()).contains(done.metadata())) {
+            progress.put(key.partition(), done.offset());
+          }
+        });
     return progress;
   }
 

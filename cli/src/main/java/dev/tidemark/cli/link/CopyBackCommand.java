@@ -102,14 +102,13 @@ final class CopyBackCommand extends TopicsCommand {
         () -> local.setState(promoted, TopicLink.State.FENCED, polling));
     Map<TopicPartition, BackCopier.Range> ranges = new LinkedHashMap<>();
     polling.until(() -> findRanges(local, other, promoted, ranges, changes.isDryRun()));
-    ranges.forEach(
-        (partition, range) -> {
-          if (range.startOffset() > range.sharedEndOffset()) {
-            changes.note(
-                "Retention has deleted the offsets %d to %d of %s."
-                    .formatted(range.sharedEndOffset(), range.startOffset() - 1, partition));
-          }
-        });
+    ranges.forEach((partition, range) -> {
+      if (range.startOffset() > range.sharedEndOffset()) {
+        changes.note(
+            "Retention has deleted the offsets %d to %d of %s."
+                .formatted(range.sharedEndOffset(), range.startOffset() - 1, partition));
+      }
+    });
     SourceFence fence = new SourceFence(other);
     List<TopicFacts> fenced = fence.fenced(promoted);
     if (!fenced.isEmpty()) {
@@ -173,24 +172,22 @@ final class CopyBackCommand extends TopicsCommand {
     long records = copier.copy(ranges, offsets, timeout);
     results.put("records", records);
     new Polling(timeout)
-        .until(
-            () -> {
-              var now = checks.read(checks.local(), groups);
-              checks.differences(ranges, copier).forEach(changes::difference);
-              Set<String> late =
-                  GroupOffsets.groupsOf(
-                      GroupOffsets.filter(
-                          now,
-                          key ->
-                              GroupOffsets.offsetOf(now, key)
-                                  != GroupOffsets.offsetOf(offsets, key)));
-              if (!late.isEmpty() && !allowActiveGroups) {
-                changes.difference(
-                    "the group %s has committed here during the copy; stop its consumers, and check its offsets at the source"
-                        .formatted(Phrases.firstAndCount(List.copyOf(late))));
-              }
-              return null;
-            });
+        .until(() -> {
+          var now = checks.read(checks.local(), groups);
+          checks.differences(ranges, copier).forEach(changes::difference);
+          Set<String> late =
+              GroupOffsets.groupsOf(
+                  GroupOffsets.filter(
+                      now,
+                      key ->
+                          GroupOffsets.offsetOf(now, key) != GroupOffsets.offsetOf(offsets, key)));
+          if (!late.isEmpty() && !allowActiveGroups) {
+            changes.difference(
+                "the group %s has committed here during the copy; stop its consumers, and check its offsets at the source"
+                    .formatted(Phrases.firstAndCount(List.copyOf(late))));
+          }
+          return null;
+        });
     changes.note(
         "Copied %d records.%s"
             .formatted(

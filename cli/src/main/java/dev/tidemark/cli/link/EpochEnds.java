@@ -51,11 +51,9 @@ final class EpochEnds {
       throw new IOException("a partition has no leader in " + site.side());
     }
     return copies.entrySet().stream()
-        .filter(
-            end ->
-                end.getValue() > 0
-                    && end.getValue()
-                        <= requireNonNull(leaders.get(end.getKey())).clientStartOffset())
+        .filter(end ->
+            end.getValue() > 0
+                && end.getValue() <= requireNonNull(leaders.get(end.getKey())).clientStartOffset())
         .map(Map.Entry::getKey)
         .toList();
   }
@@ -131,26 +129,24 @@ final class EpochEnds {
         throw new IOException("%s does not show the topic %s".formatted(site.side(), topic.name()));
       }
     }
-    partitions.forEach(
-        (key, partition) -> {
-          var asked =
-              requests
-                  .computeIfAbsent(
-                      partition.leader(),
-                      id -> new OffsetForLeaderEpochRequestData().setReplicaId(-1))
-                  .topics();
-          if (asked.find(key.topic()) == null) {
-            asked.add(new OffsetForLeaderTopic().setTopic(key.topic()));
-          }
-          asked
-              .find(key.topic())
-              .partitions()
-              .add(
-                  new OffsetForLeaderPartition()
-                      .setPartition(key.partition())
-                      .setCurrentLeaderEpoch(partition.leaderEpoch())
-                      .setLeaderEpoch(Math.min(epochOf.applyAsInt(key), partition.leaderEpoch())));
-        });
+    partitions.forEach((key, partition) -> {
+      var asked =
+          requests
+              .computeIfAbsent(
+                  partition.leader(), id -> new OffsetForLeaderEpochRequestData().setReplicaId(-1))
+              .topics();
+      if (asked.find(key.topic()) == null) {
+        asked.add(new OffsetForLeaderTopic().setTopic(key.topic()));
+      }
+      asked
+          .find(key.topic())
+          .partitions()
+          .add(
+              new OffsetForLeaderPartition()
+                  .setPartition(key.partition())
+                  .setCurrentLeaderEpoch(partition.leaderEpoch())
+                  .setLeaderEpoch(Math.min(epochOf.applyAsInt(key), partition.leaderEpoch())));
+    });
     for (Node broker : site.calls().brokers()) {
       OffsetForLeaderEpochRequestData request = requests.get(broker.id());
       if (request != null) {

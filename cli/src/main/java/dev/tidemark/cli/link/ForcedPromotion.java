@@ -90,12 +90,10 @@ final class ForcedPromotion {
     Map<TopicPartition, Long> ends = new HashMap<>();
     try {
       new Polling(END_TIMEOUT)
-          .until(
-              () -> {
-                ends.putAll(
-                    EpochEnds.ofCopies(local, local.topics(Site.namesOf(promoted)).values()));
-                return null;
-              });
+          .until(() -> {
+            ends.putAll(EpochEnds.ofCopies(local, local.topics(Site.namesOf(promoted)).values()));
+            return null;
+          });
     } catch (CommandException e) {
       changes.note(
           "The end offsets are those from just before the promotion (%s)."
@@ -114,15 +112,14 @@ final class ForcedPromotion {
     Map<TopicPartition, List<Long>> open = new HashMap<>();
     if (!unstable.isEmpty()) {
       await("list the open transactions", local.admin().describeProducers(unstable).all())
-          .forEach(
-              (key, state) ->
-                  open.put(
-                      key,
-                      state.activeProducers().stream()
-                          .filter(producer -> producer.currentTransactionStartOffset().isPresent())
-                          .map(producer -> producer.producerId())
-                          .sorted()
-                          .toList()));
+          .forEach((key, state) ->
+              open.put(
+                  key,
+                  state.activeProducers().stream()
+                      .filter(producer -> producer.currentTransactionStartOffset().isPresent())
+                      .map(producer -> producer.producerId())
+                      .sorted()
+                      .toList()));
     }
     return open;
   }

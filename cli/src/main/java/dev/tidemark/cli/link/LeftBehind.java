@@ -70,9 +70,8 @@ final class LeftBehind {
     LeftBehind left = new LeftBehind(local, source);
     Map<String, List<String>> byReason = new TreeMap<>();
     plan.skipped()
-        .forEach(
-            (topic, reason) ->
-                byReason.computeIfAbsent(reason, any -> new ArrayList<>()).add(topic));
+        .forEach((topic, reason) ->
+            byReason.computeIfAbsent(reason, any -> new ArrayList<>()).add(topic));
     byReason.forEach((reason, names) -> left.items.add(new Item("topics", names, reason)));
     for (var config : plan.configsLeftBehind().entrySet()) {
       left.add(
@@ -84,16 +83,15 @@ final class LeftBehind {
           () -> config.getValue().stream().filter(topics::contains).toList());
     }
     plan.rejectedConfigs()
-        .forEach(
-            (topic, reason) -> {
-              if (topics.contains(topic)) {
-                left.items.add(
-                    new Item(
-                        "configs",
-                        List.of(topic),
-                        "its latest changes are rejected here (%s)".formatted(reason)));
-              }
-            });
+        .forEach((topic, reason) -> {
+          if (topics.contains(topic)) {
+            left.items.add(
+                new Item(
+                    "configs",
+                    List.of(topic),
+                    "its latest changes are rejected here (%s)".formatted(reason)));
+          }
+        });
     left.add("groups", "not matched by --groups", () -> left.groups(link, topics));
     left.add(
         "share-groups",
@@ -103,12 +101,11 @@ final class LeftBehind {
         "users",
         "create them here; see docs/secure/authentication.md",
         () ->
-            left.onlyAtSource(
-                site ->
-                    () ->
-                        await(
-                            "list the SCRAM users of " + site.side(),
-                            site.admin().describeUserScramCredentials().users())));
+            left.onlyAtSource(site ->
+                () ->
+                    await(
+                        "list the SCRAM users of " + site.side(),
+                        site.admin().describeUserScramCredentials().users())));
     left.add(
         "acls",
         "'tidemark link sync-acls' copies those on topics, groups and transactional ids",
@@ -171,19 +168,15 @@ final class LeftBehind {
     await(
             "read the quotas of " + site.side(),
             site.admin().describeClientQuotas(ClientQuotaFilter.all()).entities())
-        .forEach(
-            (entity, values) -> {
-              String owner =
-                  entity.entries().entrySet().stream()
-                      .map(
-                          one ->
-                              one.getKey()
-                                  + " "
-                                  + Objects.requireNonNullElse(one.getValue(), "<default>"))
-                      .sorted()
-                      .collect(Collectors.joining(" and "));
-              values.keySet().forEach(key -> quotas.add(key + " of " + owner));
-            });
+        .forEach((entity, values) -> {
+          String owner =
+              entity.entries().entrySet().stream()
+                  .map(one ->
+                      one.getKey() + " " + Objects.requireNonNullElse(one.getValue(), "<default>"))
+                  .sorted()
+                  .collect(Collectors.joining(" and "));
+          values.keySet().forEach(key -> quotas.add(key + " of " + owner));
+        });
     return quotas;
   }
 }

@@ -88,11 +88,10 @@ final class LinkCheckCommand extends AdminCommand {
   @Override
   protected void run(Admin admin) throws CommandException, IOException, InterruptedException {
     Site local = new Site(TopicSync.LOCAL, admin, bootstrap.calls());
-    source.connect(
-        other -> {
-          Report report = check(link(local, other), local, other);
-          output.print(report, () -> print(report));
-        });
+    source.connect(other -> {
+      Report report = check(link(local, other), local, other);
+      output.print(report, () -> print(report));
+    });
     if (!problems.isEmpty()) {
       throw CommandException.failed(
           "a planned promotion would fail: " + TextTable.escape(problems.iterator().next()));

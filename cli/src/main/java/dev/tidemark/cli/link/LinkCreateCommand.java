@@ -35,19 +35,18 @@ final class LinkCreateCommand extends ChangeCommand {
   void change(Site local, Changes changes)
       throws CommandException, IOException, InterruptedException {
     Map<String, String> configs = options.configs(name);
-    source.connect(
-        other -> {
-          String clusterId = LinkOptions.sourceId(local, other);
-          configs.put(LinkConfig.key(name, LinkConfig.CLUSTER_ID), clusterId);
-          Map<String, String> defaults = local.defaults();
-          if (!defaults.entrySet().containsAll(configs.entrySet())) {
-            LinkConfig existing = LinkConfig.all(defaults).get(name);
-            if (existing != null) {
-              throw conflictWith(existing, clusterId);
-            }
-            create(local, other, configs, changes);
-          }
-        });
+    source.connect(other -> {
+      String clusterId = LinkOptions.sourceId(local, other);
+      configs.put(LinkConfig.key(name, LinkConfig.CLUSTER_ID), clusterId);
+      Map<String, String> defaults = local.defaults();
+      if (!defaults.entrySet().containsAll(configs.entrySet())) {
+        LinkConfig existing = LinkConfig.all(defaults).get(name);
+        if (existing != null) {
+          throw conflictWith(existing, clusterId);
+        }
+        create(local, other, configs, changes);
+      }
+    });
   }
 
   private CommandException conflictWith(LinkConfig existing, String clusterId) {

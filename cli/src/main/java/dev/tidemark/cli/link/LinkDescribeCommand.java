@@ -53,11 +53,10 @@ final class LinkDescribeCommand extends AdminCommand {
     try {
       if (wait != null) {
         new Polling(wait)
-            .until(
-                () -> {
-                  LinkState state = sample(local, link);
-                  return state.caughtUp() ? null : state.progress();
-                });
+            .until(() -> {
+              LinkState state = sample(local, link);
+              return state.caughtUp() ? null : state.progress();
+            });
       }
     } finally {
       LinkState state = sample(local, link);

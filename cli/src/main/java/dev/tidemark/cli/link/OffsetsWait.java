@@ -33,21 +33,20 @@ final class OffsetsWait {
       Commit commit)
       throws CommandException, IOException, InterruptedException {
     OffsetCopy copy = new OffsetCopy(new OffsetSync(), sites);
-    polling.until(
-        () -> {
-          OffsetCopy.Due due = copy.poll(link, mirrors);
-          OffsetChanges offsets = due == null ? null : due.changes();
-          if (offsets != null) {
-            changes.noteOverwritten(offsets.overwritten());
-            commit.accept(offsets);
-            if (offsets.wasDisturbed()) {
-              return "a group's offsets keep changing here; stop its consumers";
-            }
-          }
-          return due == null || due.isPartial()
-              ? copy.awaited() + " lacks records or transaction markers that the offsets depend on"
-              : null;
-        });
+    polling.until(() -> {
+      OffsetCopy.Due due = copy.poll(link, mirrors);
+      OffsetChanges offsets = due == null ? null : due.changes();
+      if (offsets != null) {
+        changes.noteOverwritten(offsets.overwritten());
+        commit.accept(offsets);
+        if (offsets.wasDisturbed()) {
+          return "a group's offsets keep changing here; stop its consumers";
+        }
+      }
+      return due == null || due.isPartial()
+          ? copy.awaited() + " lacks records or transaction markers that the offsets depend on"
+          : null;
+    });
     copy.delays().stream().findFirst().ifPresent(changes::difference);
   }
 }

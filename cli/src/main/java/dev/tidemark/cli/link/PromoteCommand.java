@@ -286,27 +286,26 @@ final class PromoteCommand extends TopicsCommand {
     ForcedTopics records = new ForcedTopics(local, name);
     Set<String> forced = records.among(names);
     new Polling(SWITCH_TIMEOUT)
-        .until(
-            () -> {
-              Map<TopicPartition, Long> copied = EpochEnds.ofCopies(local, promoted);
-              Map<TopicPartition, Long> common =
-                  EpochEnds.ofCommonRecords(local, promoted, other, originals);
-              List<TopicPartition> longer =
-                  EpochEnds.ofLogs(other, originals).entrySet().stream()
-                      .filter(end -> end.getValue() > common.getOrDefault(end.getKey(), 0L))
-                      .map(Map.Entry::getKey)
-                      .toList();
-              unknown.clear();
-              unknown.addAll(EpochEnds.inexact(local, copied));
-              unknown.removeIf(key -> justDrained.contains(key.topic()));
-              offsets.verify(common, forced);
-              if (!longer.isEmpty()) {
-                changes.difference(
-                    "the topics are promoted, but the source has records in %s that this cluster lacks; stop whoever writes there, and copy those records by hand"
-                        .formatted(Phrases.firstAndCount(longer)));
-              }
-              return null;
-            });
+        .until(() -> {
+          Map<TopicPartition, Long> copied = EpochEnds.ofCopies(local, promoted);
+          Map<TopicPartition, Long> common =
+              EpochEnds.ofCommonRecords(local, promoted, other, originals);
+          List<TopicPartition> longer =
+              EpochEnds.ofLogs(other, originals).entrySet().stream()
+                  .filter(end -> end.getValue() > common.getOrDefault(end.getKey(), 0L))
+                  .map(Map.Entry::getKey)
+                  .toList();
+          unknown.clear();
+          unknown.addAll(EpochEnds.inexact(local, copied));
+          unknown.removeIf(key -> justDrained.contains(key.topic()));
+          offsets.verify(common, forced);
+          if (!longer.isEmpty()) {
+            changes.difference(
+                "the topics are promoted, but the source has records in %s that this cluster lacks; stop whoever writes there, and copy those records by hand"
+                    .formatted(Phrases.firstAndCount(longer)));
+          }
+          return null;
+        });
     if (!changes.hasDifferences()) {
       records.remove(forced);
     }

@@ -64,11 +64,10 @@ final class PromotionOffsets {
     }
     beforeFence = offsets;
     var pending = new HashMap<>(offsets);
-    polling.until(
-        () -> {
-          pending.keySet().removeAll(sites.source().read(groupsOf(pending), topics, true).keySet());
-          return pending.isEmpty() ? null : unstable(pending);
-        });
+    polling.until(() -> {
+      pending.keySet().removeAll(sites.source().read(groupsOf(pending), topics, true).keySet());
+      return pending.isEmpty() ? null : unstable(pending);
+    });
     polling.until(() -> apply(compare(offsets)));
   }
 
@@ -76,41 +75,39 @@ final class PromotionOffsets {
    * The data is complete, so the offsets need not wait for it, but for the last transactions' ends.
    */
   void copyLast(Polling polling) throws CommandException, IOException, InterruptedException {
-    polling.until(
-        () -> {
-          copied = sites.source().read(sites.source().groups(link.groups()), topics, true);
-          // An offset that is missing now is either pending or deleted.
-          Set<String> unclear = groupsOf(filter(beforeFence, key -> !copied.containsKey(key)));
-          var offsets = sites.source().read(unclear, topics, false);
-          offsets.keySet().removeAll(copied.keySet());
-          return offsets.isEmpty() ? null : unstable(offsets);
-        });
+    polling.until(() -> {
+      copied = sites.source().read(sites.source().groups(link.groups()), topics, true);
+      // An offset that is missing now is either pending or deleted.
+      Set<String> unclear = groupsOf(filter(beforeFence, key -> !copied.containsKey(key)));
+      var offsets = sites.source().read(unclear, topics, false);
+      offsets.keySet().removeAll(copied.keySet());
+      return offsets.isEmpty() ? null : unstable(offsets);
+    });
     if (copied.isEmpty() && sites.local().groups(link.groups()).isEmpty()) {
       return;
     }
     // Ends only once a comparison has found nothing to change.
-    polling.until(
-        () -> {
-          OffsetChanges due = compare(copied);
-          String obstacle = apply(due);
-          if (obstacle != null) {
-            return obstacle;
-          }
-          if (due.wasDisturbed()) {
-            return "a group's offsets keep changing here; stop its consumers";
-          }
-          if (!due.groups().isEmpty()) {
-            return "the offsets of the group %s keep changing here; stop its consumers"
-                .formatted(TextTable.escape(first(due.groups())));
-          }
-          TopicsCommand.noteKept(due.reading(), changes);
-          for (String group : due.ahead()) {
-            changes.note(
-                "The group %s is further here than at the source, and stays so. Reset it if it has not read here."
-                    .formatted(group));
-          }
-          return null;
-        });
+    polling.until(() -> {
+      OffsetChanges due = compare(copied);
+      String obstacle = apply(due);
+      if (obstacle != null) {
+        return obstacle;
+      }
+      if (due.wasDisturbed()) {
+        return "a group's offsets keep changing here; stop its consumers";
+      }
+      if (!due.groups().isEmpty()) {
+        return "the offsets of the group %s keep changing here; stop its consumers"
+            .formatted(TextTable.escape(first(due.groups())));
+      }
+      TopicsCommand.noteKept(due.reading(), changes);
+      for (String group : due.ahead()) {
+        changes.note(
+            "The group %s is further here than at the source, and stays so. Reset it if it has not read here."
+                .formatted(group));
+      }
+      return null;
+    });
   }
 
   private OffsetChanges compare(Map<OffsetSync.Key, OffsetAndMetadata> offsets)

@@ -155,11 +155,10 @@ final class ReverseCommand extends TopicsCommand {
         GroupOffsets.groupsOf(requireIdleGroups(local, ".*", topics, allowActiveGroups));
     Polling polling = new Polling(timeout);
     List<TopicPartition> unknown = new ArrayList<>();
-    polling.until(
-        () -> {
-          unknown.addAll(withUnknownLoss(local, other, topics, promoted.values()));
-          return null;
-        });
+    polling.until(() -> {
+      unknown.addAll(withUnknownLoss(local, other, topics, promoted.values()));
+      return null;
+    });
     if (!unknown.isEmpty() && !acceptUnknownLoss) {
       throw CommandException.failed(
           "the other cluster has deleted the start of %s, so it is unknown which records only this one has; save them with 'tidemark consume', then give --accept-unknown-loss"
@@ -170,17 +169,16 @@ final class ReverseCommand extends TopicsCommand {
     leaveQuorumCommit(local, topics, changes, polling);
     Map<TopicPartition, Long> kept = new HashMap<>();
     List<Truncation> truncations = new ArrayList<>();
-    polling.until(
-        () -> {
-          kept.putAll(EpochEnds.ofCommonRecords(other, promoted.values(), local, topics));
-          Map<TopicPartition, Long> ends = EpochEnds.ofLogs(local, topics);
-          for (TopicPartition key : TopicFacts.partitionsOf(topics)) {
-            long end = ends.getOrDefault(key, 0L);
-            long keptEnd = Math.min(end, kept.getOrDefault(key, 0L));
-            truncations.add(new Truncation(key.topic(), key.partition(), keptEnd, end - keptEnd));
-          }
-          return null;
-        });
+    polling.until(() -> {
+      kept.putAll(EpochEnds.ofCommonRecords(other, promoted.values(), local, topics));
+      Map<TopicPartition, Long> ends = EpochEnds.ofLogs(local, topics);
+      for (TopicPartition key : TopicFacts.partitionsOf(topics)) {
+        long end = ends.getOrDefault(key, 0L);
+        long keptEnd = Math.min(end, kept.getOrDefault(key, 0L));
+        truncations.add(new Truncation(key.topic(), key.partition(), keptEnd, end - keptEnd));
+      }
+      return null;
+    });
     lowerOffsets(local.offsetsFrom(other, name), groups, topics, kept, changes);
     if (!changes.isDryRun() && !groups.isEmpty()) {
       letOffsetsFollow(local.offsets(), groups, topics, changes);
@@ -226,13 +224,12 @@ final class ReverseCommand extends TopicsCommand {
     local
         .reports(topics)
         .leaders()
-        .forEach(
-            (key, own) -> {
-              if (own.clientStartOffset()
-                  >= Math.min(own.logEndOffset(), copies.getOrDefault(key, 0L))) {
-                copies.remove(key);
-              }
-            });
+        .forEach((key, own) -> {
+          if (own.clientStartOffset()
+              >= Math.min(own.logEndOffset(), copies.getOrDefault(key, 0L))) {
+            copies.remove(key);
+          }
+        });
     return EpochEnds.inexact(other, copies);
   }
 
@@ -245,22 +242,19 @@ final class ReverseCommand extends TopicsCommand {
       return;
     }
     Map<ConfigResource, Collection<AlterConfigOp>> request = new HashMap<>();
-    quorum.forEach(
-        topic ->
-            request.put(
-                TopicFacts.resource(topic.name()),
-                TopicSync.setting(Map.of(CommitConfig.SLACK, "0"))));
+    quorum.forEach(topic ->
+        request.put(
+            TopicFacts.resource(topic.name()), TopicSync.setting(Map.of(CommitConfig.SLACK, "0"))));
     changes.make(
         "end quorum commit for " + list(quorum),
         () -> {
           local.alter(request, "end quorum commit");
-          polling.until(
-              () ->
-                  local.topics(Site.namesOf(quorum)).values().stream()
-                      .filter(topic -> CommitConfig.of(topic.configs()).isQuorum())
-                      .map(topic -> topic.name() + " still uses quorum commit")
-                      .findFirst()
-                      .orElse(null));
+          polling.until(() ->
+              local.topics(Site.namesOf(quorum)).values().stream()
+                  .filter(topic -> CommitConfig.of(topic.configs()).isQuorum())
+                  .map(topic -> topic.name() + " still uses quorum commit")
+                  .findFirst()
+                  .orElse(null));
         });
   }
 
@@ -297,13 +291,12 @@ final class ReverseCommand extends TopicsCommand {
       throws CommandException, IOException, InterruptedException {
     Map<OffsetSync.Key, OffsetAndMetadata> lowered = new HashMap<>();
     var own = sites.local().read(groups, Set.copyOf(Site.namesOf(topics)), false);
-    own.forEach(
-        (key, offset) -> {
-          long end = kept.getOrDefault(key.partition(), 0L);
-          if (offset.offset() > end) {
-            lowered.put(key, new OffsetAndMetadata(end, offset.metadata()));
-          }
-        });
+    own.forEach((key, offset) -> {
+      long end = kept.getOrDefault(key.partition(), 0L);
+      if (offset.offset() > end) {
+        lowered.put(key, new OffsetAndMetadata(end, offset.metadata()));
+      }
+    });
     if (!lowered.isEmpty()) {
       changes.noteOverwritten(GroupOffsets.filter(own, lowered::containsKey));
       changes.make(

@@ -58,11 +58,10 @@ record Site(String side, AdminPool clients, ClusterCalls calls) {
     Map<String, String> values = new TreeMap<>();
     await("read the links of " + side, admin().describeConfigs(List.of(DEFAULTS)).all())
         .values()
-        .forEach(
-            config ->
-                config.entries().stream()
-                    .filter(one -> one.value() != null)
-                    .forEach(one -> values.put(one.name(), one.value())));
+        .forEach(config ->
+            config.entries().stream()
+                .filter(one -> one.value() != null)
+                .forEach(one -> values.put(one.name(), one.value())));
     return values;
   }
 
@@ -189,15 +188,14 @@ record Site(String side, AdminPool clients, ClusterCalls calls) {
 
   void awaitEveryBroker(String change, Polling polling, BrokerCheck check)
       throws CommandException, IOException, InterruptedException {
-    polling.until(
-        () -> {
-          for (Node broker : calls.brokers()) {
-            if (!broker.isFenced() && !check.holdsAt(broker)) {
-              return "broker %d of %s has not applied %s".formatted(broker.id(), side, change);
-            }
-          }
-          return null;
-        });
+    polling.until(() -> {
+      for (Node broker : calls.brokers()) {
+        if (!broker.isFenced() && !check.holdsAt(broker)) {
+          return "broker %d of %s has not applied %s".formatted(broker.id(), side, change);
+        }
+      }
+      return null;
+    });
   }
 
   static List<String> namesOf(Collection<TopicFacts> topics) {

@@ -31,13 +31,12 @@ final class SourceHistory {
     Map<TopicPartition, Long> starts = offsets(source, partitions, OffsetSpec.earliest());
     Map<TopicPartition, Long> localStarts = offsets(source, partitions, OffsetSpec.earliestLocal());
     offsets(source, partitions, OffsetSpec.latest())
-        .forEach(
-            (key, end) -> {
-              double all = (double) (end - starts.getOrDefault(key, end));
-              long local = Math.max(1, end - localStarts.getOrDefault(key, 0L));
-              sizes.computeIfPresent(
-                  key, (any, bytes) -> Math.max(bytes, (long) (bytes * all / local)));
-            });
+        .forEach((key, end) -> {
+          double all = (double) (end - starts.getOrDefault(key, end));
+          long local = Math.max(1, end - localStarts.getOrDefault(key, 0L));
+          sizes.computeIfPresent(
+              key, (any, bytes) -> Math.max(bytes, (long) (bytes * all / local)));
+        });
   }
 
   private static Map<TopicPartition, Long> offsets(

@@ -81,10 +81,9 @@ class SourceOptions {
   /** Connects, and fails unless the cluster is the link's source. */
   void connect(LinkConfig link, Work work)
       throws CommandException, IOException, InterruptedException {
-    connect(
-        source -> {
-          TopicSync.requireSource(link, source.admin());
-          work.run(source);
-        });
+    connect(source -> {
+      TopicSync.requireSource(link, source.admin());
+      work.run(source);
+    });
   }
 }

@@ -106,11 +106,10 @@ final class SyncOffsetsCommand extends TopicsCommand {
     Map<TopicPartition, Long> shared = EpochEnds.ofCommonRecords(local, promoted, other, promoted);
     var offsets = other.offsets().read(other.offsets().groups(link.groups()), topics, false);
     offsets.keySet().removeIf(key -> !shared.containsKey(key.partition()));
-    offsets.replaceAll(
-        (key, offset) -> {
-          long end = requireNonNull(shared.get(key.partition()));
-          return offset.offset() <= end ? offset : new OffsetAndMetadata(end, offset.metadata());
-        });
+    offsets.replaceAll((key, offset) -> {
+      long end = requireNonNull(shared.get(key.partition()));
+      return offset.offset() <= end ? offset : new OffsetAndMetadata(end, offset.metadata());
+    });
     var own = local.offsets().read(GroupOffsets.groupsOf(offsets), topics, false);
     var due =
         GroupOffsets.filter(

@@ -113,11 +113,10 @@ abstract class TopicsCommand extends ChangeCommand {
   static void noteFailures(OffsetLedger ledger, Changes changes) {
     ledger
         .failures()
-        .forEach(
-            failure ->
-                changes.note(
-                    failure.getMessage()
-                        + " Check the offsets of groups that are reset or deleted at the source."));
+        .forEach(failure ->
+            changes.note(
+                failure.getMessage()
+                    + " Check the offsets of groups that are reset or deleted at the source."));
   }
 
   static void noteKept(Set<String> groups, Changes changes) {

@@ -33,7 +33,7 @@ final class LostTailDropCommand extends AdminCommand {
   @Override
   protected void validateArguments() throws CommandException {
     for (String name : names) {
-      LostTailId unused = LostTailLookup.parse(name);
+      LostTailId _ = LostTailLookup.parse(name);
     }
   }
 

@@ -85,7 +85,7 @@ final class LostTailReplayCommand extends AdminCommand {
 
   @Override
   protected void validateArguments() throws CommandException {
-    LostTailId unused = LostTailLookup.parse(name);
+    LostTailId _ = LostTailLookup.parse(name);
     if ((offsets == null) != all) {
       throw CommandException.usage("give either --offsets or --all");
     }

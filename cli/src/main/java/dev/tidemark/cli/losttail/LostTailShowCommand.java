@@ -34,7 +34,7 @@ final class LostTailShowCommand extends AdminCommand {
 
   @Override
   protected void validateArguments() throws CommandException {
-    LostTailId unused = LostTailLookup.parse(name);
+    LostTailId _ = LostTailLookup.parse(name);
   }
 
   @Override

@@ -53,13 +53,12 @@ public final class HealingCommand extends AdminCommand {
       TextTable table = new TextTable("STARTED", "PARTITIONS", "SIZE", "REASON");
       status
           .actions()
-          .forEach(
-              one ->
-                  table.add(
-                      Instant.ofEpochSecond(one.timestampMs() / 1_000),
-                      one.partitions(),
-                      MoveText.bytes(one.bytes()),
-                      one.reason()));
+          .forEach(one ->
+              table.add(
+                  Instant.ofEpochSecond(one.timestampMs() / 1_000),
+                  one.partitions(),
+                  MoveText.bytes(one.bytes()),
+                  one.reason()));
       table.print();
     }
   }

@@ -55,22 +55,21 @@ public record LiveCluster(
     List<ClusterModel.Partition> partitions = new ArrayList<>();
     state
         .partitions()
-        .forEach(
-            (id, info) -> {
-              PartitionReassignment move =
-                  moves.getOrDefault(
-                      id,
-                      new PartitionReassignment(
-                          ClusterState.ids(info.replicas()), List.of(), List.of()));
-              partitions.add(
-                  new ClusterModel.Partition(
-                      id,
-                      move.replicas(),
-                      move.addingReplicas(),
-                      move.removingReplicas(),
-                      ClusterState.ids(info.isr()),
-                      info.leader() == null ? -1 : info.leader().id()));
-            });
+        .forEach((id, info) -> {
+          PartitionReassignment move =
+              moves.getOrDefault(
+                  id,
+                  new PartitionReassignment(
+                      ClusterState.ids(info.replicas()), List.of(), List.of()));
+          partitions.add(
+              new ClusterModel.Partition(
+                  id,
+                  move.replicas(),
+                  move.addingReplicas(),
+                  move.removingReplicas(),
+                  ClusterState.ids(info.isr()),
+                  info.leader() == null ? -1 : info.leader().id()));
+        });
     return new LiveCluster(
         state, new ClusterModel(measure(calls, state.brokers()), partitions), Map.of());
   }
@@ -117,10 +116,8 @@ public record LiveCluster(
     for (ClusterModel.Broker broker : model.brokers()) {
       Config config = configs.getOrDefault(Brokers.resource(broker.id()), new Config(List.of()));
       config.entries().stream()
-          .filter(
-              one ->
-                  one.source() == ConfigEntry.ConfigSource.STATIC_BROKER_CONFIG
-                      && one.value() != null)
+          .filter(one ->
+              one.source() == ConfigEntry.ConfigSource.STATIC_BROKER_CONFIG && one.value() != null)
           .forEach(one -> set.putIfAbsent(one.name(), one.value()));
       ConfigEntry cordon = config.get(CordonedBrokers.KEY);
       brokers.add(

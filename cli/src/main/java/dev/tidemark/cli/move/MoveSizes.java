@@ -49,9 +49,8 @@ public final class MoveSizes {
   List<Integer> missing(TopicPartition partition, PartitionReassignment move) {
     boolean hasSource = bytesLeft(partition, move) != null;
     return move.replicas().stream()
-        .filter(
-            id ->
-                !responding.containsKey(id) && !(hasSource && move.removingReplicas().contains(id)))
+        .filter(id ->
+            !responding.containsKey(id) && !(hasSource && move.removingReplicas().contains(id)))
         .toList();
   }
 

@@ -90,10 +90,9 @@ public final class MoveWait {
       Map<TopicPartition, List<Integer>> elsewhere = ClusterState.fetch(admin).replicas(-1);
       elsewhere
           .entrySet()
-          .removeIf(
-              one ->
-                  Set.copyOf(one.getValue())
-                      .equals(Set.copyOf(targets.getOrDefault(one.getKey(), one.getValue()))));
+          .removeIf(one ->
+              Set.copyOf(one.getValue())
+                  .equals(Set.copyOf(targets.getOrDefault(one.getKey(), one.getValue()))));
       if (elsewhere.isEmpty()) {
         return;
       }

@@ -107,10 +107,8 @@ public final class Moves {
       Map<TopicPartition, Optional<NewPartitionReassignment>> request = new HashMap<>();
       moves
           .subList(i, Math.min(moves.size(), i + PARTITIONS_PER_REQUEST))
-          .forEach(
-              move ->
-                  request.put(
-                      move.partition(), Optional.of(new NewPartitionReassignment(move.to()))));
+          .forEach(move ->
+              request.put(move.partition(), Optional.of(new NewPartitionReassignment(move.to()))));
       send(request, resizes);
     }
   }
@@ -152,13 +150,12 @@ public final class Moves {
     }
     if (style == Style.LIST || options.dryRun || plan.moves().size() <= MAX_LISTED) {
       plan.moves()
-          .forEach(
-              move ->
-                  System.out.printf(
-                      "%s  %s -> %s%n",
-                      move.partition(),
-                      Reassignments.text(move.from()),
-                      Reassignments.text(move.to())));
+          .forEach(move ->
+              System.out.printf(
+                  "%s  %s -> %s%n",
+                  move.partition(),
+                  Reassignments.text(move.from()),
+                  Reassignments.text(move.to())));
     }
     if (style == Style.SUMMARY) {
       MoveText.printShares(plan);

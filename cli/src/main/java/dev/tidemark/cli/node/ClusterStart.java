@@ -109,17 +109,17 @@ final class ClusterStart {
     CompletionService<Void> starts = new ExecutorCompletionService<>(threads);
     for (int i = 0; i < count; i++) {
       int index = i;
-      Future<Void> unused = starts.submit(() -> start(index));
+      Future<Void> _ = starts.submit(() -> start(index));
     }
     try {
       for (int i = 0; i < count; i++) {
-        Void unused = starts.take().get();
+        Void _ = starts.take().get();
       }
     } catch (ExecutionException e) {
       throw failure(e.getCause());
     } finally {
       threads.shutdownNow(); // after a failure, interrupts the other starts
-      boolean unused = threads.awaitTermination(ABORT_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+      boolean _ = threads.awaitTermination(ABORT_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     }
   }
 

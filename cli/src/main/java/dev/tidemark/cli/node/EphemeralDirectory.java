@@ -87,7 +87,7 @@ public final class EphemeralDirectory {
     if (markExiting()) {
       ServerLogging.quiet(); // the errors of an aborted startup are noise
       try {
-        boolean unused = startEnded.await(STARTUP_WAIT_S, TimeUnit.SECONDS);
+        boolean _ = startEnded.await(STARTUP_WAIT_S, TimeUnit.SECONDS);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }

@@ -27,10 +27,8 @@ public record NodeStart(Map<String, String> configs, @Nullable FormatOptions for
   NodeStart onPortsOf(BrokerProcess broker) {
     Map<String, String> pinned = new LinkedHashMap<>(configs);
     Map.of("listeners", broker.port(), "tidemark.http.listener", broker.httpPort())
-        .forEach(
-            (key, port) ->
-                pinned.computeIfPresent(
-                    key, (same, value) -> value.replaceFirst(":0\\b", ":" + port)));
+        .forEach((key, port) ->
+            pinned.computeIfPresent(key, (same, value) -> value.replaceFirst(":0\\b", ":" + port)));
     return new NodeStart(pinned, format);
   }
 }

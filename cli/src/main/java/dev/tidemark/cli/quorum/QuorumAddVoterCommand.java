@@ -43,17 +43,15 @@ final class QuorumAddVoterCommand extends VoterChangeCommand {
       }
     }
     if (quorum.observers().stream()
-        .noneMatch(
-            node ->
-                node.replicaDirectoryId().equals(local.directoryId())
-                    && isCaughtUp(node, quorum))) {
+        .noneMatch(node ->
+            node.replicaDirectoryId().equals(local.directoryId()) && isCaughtUp(node, quorum))) {
       throw CommandException.failed(
           "node %d has not caught up with this cluster; start it and wait until 'tidemark quorum' lists it with a lag of 0"
               .formatted(id));
     }
     Set<RaftVoterEndpoint> endpoints =
         Set.of(new RaftVoterEndpoint(local.listenerName(), local.host(), local.port()));
-    Void unused =
+    Void _ =
         await(
             admin
                 .addRaftVoter(

@@ -49,14 +49,13 @@ public final class QuorumCommand extends AdminCommand {
     List<Map<String, @Nullable Object>> nodes = new ArrayList<>();
     quorum
         .voters()
-        .forEach(
-            one ->
-                nodes.add(
-                    document(
-                        one,
-                        one.replicaId() == quorum.leaderId() ? "active" : "voter",
-                        end,
-                        versions)));
+        .forEach(one ->
+            nodes.add(
+                document(
+                    one,
+                    one.replicaId() == quorum.leaderId() ? "active" : "voter",
+                    end,
+                    versions)));
     quorum.observers().forEach(one -> nodes.add(document(one, "observer", end, versions)));
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("activeController", quorum.leaderId());
@@ -81,9 +80,8 @@ public final class QuorumCommand extends AdminCommand {
 
   private static List<Node> controllers(QuorumInfo quorum) {
     return quorum.nodes().values().stream()
-        .flatMap(
-            node ->
-                node.endpoints().stream().map(at -> new Node(node.nodeId(), at.host(), at.port())))
+        .flatMap(node ->
+            node.endpoints().stream().map(at -> new Node(node.nodeId(), at.host(), at.port())))
         .toList();
   }
 

@@ -68,11 +68,10 @@ final class QuorumRejoinCommand extends StoppedNodeCommand {
           "no controller of a recovered quorum responded (%s). Start the node on which 'tidemark quorum recover' ran, and list it in this node's controller.quorum.bootstrap.servers"
               .formatted(
                   peers.stream()
-                      .map(
-                          peer ->
-                              peer.address().text()
-                                  + ": "
-                                  + (peer.problem().isEmpty() ? "not recovered" : peer.problem()))
+                      .map(peer ->
+                          peer.address().text()
+                              + ": "
+                              + (peer.problem().isEmpty() ? "not recovered" : peer.problem()))
                       .collect(Collectors.joining("; "))));
     }
     return latest.get(0);

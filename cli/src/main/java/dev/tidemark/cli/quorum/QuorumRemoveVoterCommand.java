@@ -22,12 +22,11 @@ final class QuorumRemoveVoterCommand extends VoterChangeCommand {
         quorum.voters().stream()
             .filter(node -> node.replicaId() == id)
             .findFirst()
-            .orElseThrow(
-                () ->
-                    CommandException.failed(
-                        "node " + id + " is not a voter; 'tidemark quorum' lists the voters"));
+            .orElseThrow(() ->
+                CommandException.failed(
+                    "node " + id + " is not a voter; 'tidemark quorum' lists the voters"));
     VoterRetirement.requireRemovable(voter, quorum);
-    Void unused = await(admin.removeRaftVoter(id, voter.replicaDirectoryId()).all());
+    Void _ = await(admin.removeRaftVoter(id, voter.replicaDirectoryId()).all());
     System.out.println(
         "Removed voter " + id + " with directory " + voter.replicaDirectoryId() + ".");
   }

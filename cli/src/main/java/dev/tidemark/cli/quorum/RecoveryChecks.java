@@ -47,9 +47,8 @@ record RecoveryChecks(QuorumVoter self, StoredMetadata stored, List<Peer> peers)
     for (Peer peer : peers) {
       if (peer.endOffset() >= 0
           && later.stream()
-              .anyMatch(
-                  one ->
-                      one.address().equals(peer.address()) && one.endOffset() > peer.endOffset())) {
+              .anyMatch(one ->
+                  one.address().equals(peer.address()) && one.endOffset() > peer.endOffset())) {
         throw CommandException.failed(
             "the quorum is not lost: node %d still receives metadata from an active controller. Check this machine's connection to the controllers"
                 .formatted(peer.nodeId()));
@@ -63,11 +62,10 @@ record RecoveryChecks(QuorumVoter self, StoredMetadata stored, List<Peer> peers)
     }
     return peers.stream()
         .filter(peer -> peer.nodeId() == voter.nodeId() && peer.isRunning())
-        .anyMatch(
-            peer ->
-                peer.status() == null
-                    ? peer.address().equals(voter.address())
-                    : hasDirectory(voter, peer.status().directoryId()));
+        .anyMatch(peer ->
+            peer.status() == null
+                ? peer.address().equals(voter.address())
+                : hasDirectory(voter, peer.status().directoryId()));
   }
 
   /** A static voter has no directory id until the voters are stored in the log. */
@@ -78,11 +76,10 @@ record RecoveryChecks(QuorumVoter self, StoredMetadata stored, List<Peer> peers)
   /** The node with the best log by Raft's order, if that is better than the local one. */
   Optional<Peer> betterSurvivor() {
     return peers.stream()
-        .filter(
-            peer ->
-                epochOf(peer) == stored.lastEpoch()
-                    ? peer.endOffset() > stored.endOffset()
-                    : epochOf(peer) > stored.lastEpoch())
+        .filter(peer ->
+            epochOf(peer) == stored.lastEpoch()
+                ? peer.endOffset() > stored.endOffset()
+                : epochOf(peer) > stored.lastEpoch())
         .max(Comparator.comparingInt(this::epochOf).thenComparingLong(Peer::endOffset));
   }
 

@@ -98,11 +98,10 @@ final class RecoveryReport {
         unknownDirectories());
     checks
         .betterSurvivor()
-        .ifPresent(
-            peer ->
-                System.out.printf(
-                    "%nNode %d has a longer metadata log. To lose less, stop it and recover there instead.%n",
-                    peer.nodeId()));
+        .ifPresent(peer ->
+            System.out.printf(
+                "%nNode %d has a longer metadata log. To lose less, stop it and recover there instead.%n",
+                peer.nodeId()));
     System.out.printf(
         "%nMake sure that the nodes that did not respond are stopped, and not just cut off.%n");
     System.out.printf("The present metadata log is kept as %s.%n", node.keptPath());
@@ -136,10 +135,8 @@ final class RecoveryReport {
         "Replace each lost node, on a new machine with the same process.roles:",
         nodes.stream()
             .filter(id -> !survivors.contains(id))
-            .map(
-                id ->
-                    "tidemark server --config FILE --join %s --replace %d"
-                        .formatted(joinAddress(), id))
+            .map(id ->
+                "tidemark server --config FILE --join %s --replace %d".formatted(joinAddress(), id))
             .toList());
     if (hasTieredTopics()) {
       printStep(
@@ -150,17 +147,13 @@ final class RecoveryReport {
 
   private boolean hasTieredTopics() {
     return image.topics().topicsByName().keySet().stream()
-        .map(
-            name ->
-                image
-                    .configs()
-                    .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, name)))
-        .anyMatch(
-            configs ->
-                Boolean.parseBoolean(
-                    configs
-                        .getOrDefault(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG, "")
-                        .strip()));
+        .map(name ->
+            image
+                .configs()
+                .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, name)))
+        .anyMatch(configs ->
+            Boolean.parseBoolean(
+                configs.getOrDefault(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG, "").strip()));
   }
 
   private String joinAddress() {
@@ -187,10 +180,9 @@ final class RecoveryReport {
               .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()));
       boolean isShort =
           topic.partitions().values().stream()
-              .anyMatch(
-                  one ->
-                      surviving(one.replicas) > 0
-                          && surviving(one.replicas) < Math.min(minIsr, one.replicas.length));
+              .anyMatch(one ->
+                  surviving(one.replicas) > 0
+                      && surviving(one.replicas) < Math.min(minIsr, one.replicas.length));
       if (isShort && !CommitConfig.of(own).isQuorum()) {
         String target = own.containsKey(MIN_ISR) ? "--topic=" + topic.name() : "--cluster";
         commands.add("tidemark config set %s %s=1  # was %d".formatted(target, MIN_ISR, minIsr));
@@ -209,12 +201,11 @@ final class RecoveryReport {
 
   private List<String> partitions(Predicate<PartitionRegistration> condition) {
     return topics.stream()
-        .flatMap(
-            topic ->
-                new TreeMap<>(topic.partitions())
-                    .entrySet().stream()
-                        .filter(one -> condition.test(one.getValue()))
-                        .map(one -> topic.name() + "-" + one.getKey()))
+        .flatMap(topic ->
+            new TreeMap<>(topic.partitions())
+                .entrySet().stream()
+                    .filter(one -> condition.test(one.getValue()))
+                    .map(one -> topic.name() + "-" + one.getKey()))
         .toList();
   }
 

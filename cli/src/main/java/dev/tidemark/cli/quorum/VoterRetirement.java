@@ -22,7 +22,7 @@ public final class VoterRetirement {
 
   /** Throws, with the reason, if the quorum cannot do without the node's vote. */
   public static void check(Admin admin, int nodeId) throws CommandException, InterruptedException {
-    var unused = removableVote(admin, nodeId);
+    var _ = removableVote(admin, nodeId);
   }
 
   /** Removes the node from the voters, unless it has no vote or is the whole cluster. */
@@ -31,7 +31,7 @@ public final class VoterRetirement {
       try {
         Optional<ReplicaState> vote = removableVote(admin, nodeId);
         if (vote.isPresent()) {
-          Void unused = await(admin.removeRaftVoter(nodeId, vote.get().replicaDirectoryId()).all());
+          Void _ = await(admin.removeRaftVoter(nodeId, vote.get().replicaDirectoryId()).all());
         }
         return;
       } catch (CommandException e) {

@@ -43,13 +43,12 @@ final class QuotaListCommand extends AdminCommand {
       document.put("entity", new TreeMap<>(entity.entries()));
       document.put("quotas", values);
       documents.add(document);
-      values.forEach(
-          (key, value) ->
-              table.add(
-                  displayName(entity, USER),
-                  displayName(entity, CLIENT_ID),
-                  key,
-                  BigDecimal.valueOf(value).stripTrailingZeros().toPlainString()));
+      values.forEach((key, value) ->
+          table.add(
+              displayName(entity, USER),
+              displayName(entity, CLIENT_ID),
+              key,
+              BigDecimal.valueOf(value).stripTrailingZeros().toPlainString()));
     }
     output.print(documents, table::print);
   }

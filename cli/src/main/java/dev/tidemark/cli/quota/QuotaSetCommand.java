@@ -26,7 +26,7 @@ final class QuotaSetCommand extends AdminCommand {
 
   @Override
   protected void validateArguments() throws CommandException {
-    var unused = target.entity();
+    var _ = target.entity();
     for (String quota : quotas) {
       String[] pair = quota.split("=", 2);
       QuotaTarget.requireKey(pair[0]);

@@ -22,7 +22,7 @@ final class QuotaUnsetCommand extends AdminCommand {
 
   @Override
   protected void validateArguments() throws CommandException {
-    var unused = target.entity();
+    var _ = target.entity();
     for (String key : keys) {
       QuotaTarget.requireKey(key);
     }

@@ -20,19 +20,18 @@ final class AbortedRecordsWarning {
   void check(ConsumerRecords<?, ?> records) {
     records
         .nextOffsets()
-        .forEach(
-            (partition, next) -> {
-              var read = records.records(partition);
-              long first =
-                  expected.getOrDefault(
-                      partition, read.isEmpty() ? next.offset() : read.get(0).offset());
-              expected.put(partition, next.offset());
-              if (isDue && next.offset() - first > read.size()) {
-                isDue = false;
-                System.err.printf(
-                    "Warning: if %s has transactions, the output includes aborted ones; add --isolation-level read_committed to leave them out.%n",
-                    partition.topic());
-              }
-            });
+        .forEach((partition, next) -> {
+          var read = records.records(partition);
+          long first =
+              expected.getOrDefault(
+                  partition, read.isEmpty() ? next.offset() : read.get(0).offset());
+          expected.put(partition, next.offset());
+          if (isDue && next.offset() - first > read.size()) {
+            isDue = false;
+            System.err.printf(
+                "Warning: if %s has transactions, the output includes aborted ones; add --isolation-level read_committed to leave them out.%n",
+                partition.topic());
+          }
+        });
   }
 }

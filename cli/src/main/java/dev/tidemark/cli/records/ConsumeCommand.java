@@ -171,7 +171,7 @@ public final class ConsumeCommand implements Callable<Integer> {
           "all members of a share group have one isolation level; set the group config share.isolation.level");
     }
     try (Admin admin = Admin.create(bootstrap.clientProperties())) {
-      List<TopicPartition> unused =
+      List<TopicPartition> _ =
           Topics.partitions(admin, topic, List.of()); // a share consumer would wait for the topic
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -205,7 +205,7 @@ public final class ConsumeCommand implements Callable<Integer> {
   /** A share consumer that reaches no leader looks like one whose queue is empty. */
   private void requireLeaders() throws CommandException {
     try (Admin admin = Admin.create(bootstrap.clientProperties())) {
-      var unused = Position.LATEST.resolve(admin, Topics.partitions(admin, topic, List.of()));
+      var _ = Position.LATEST.resolve(admin, Topics.partitions(admin, topic, List.of()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -297,7 +297,7 @@ public final class ConsumeCommand implements Callable<Integer> {
                 () -> {
                   wakeUp.run();
                   try {
-                    boolean unused = closed.await(LEAVE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+                    boolean _ = closed.await(LEAVE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
                   } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                   }
@@ -408,10 +408,9 @@ public final class ConsumeCommand implements Callable<Integer> {
   /** A paused partition has reached the end that --exit-at-end set. */
   private static boolean isAtEnd(KafkaConsumer<?, ?> consumer) {
     return consumer.endOffsets(consumer.assignment()).entrySet().stream()
-        .allMatch(
-            end ->
-                consumer.paused().contains(end.getKey())
-                    || consumer.position(end.getKey()) >= end.getValue());
+        .allMatch(end ->
+            consumer.paused().contains(end.getKey())
+                || consumer.position(end.getKey()) >= end.getValue());
   }
 
   /**

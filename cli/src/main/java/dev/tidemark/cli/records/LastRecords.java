@@ -42,21 +42,19 @@ final class LastRecords {
     Map<TopicPartition, LastRecords> searches = new HashMap<>();
     consumer
         .endOffsets(partitions)
-        .forEach(
-            (partition, end) ->
-                searches.put(
-                    partition, new LastRecords(logStarts.getOrDefault(partition, 0L), end, count)));
+        .forEach((partition, end) ->
+            searches.put(
+                partition, new LastRecords(logStarts.getOrDefault(partition, 0L), end, count)));
     Map<TopicPartition, Long> starts = new HashMap<>();
     while (!searches.isEmpty()) {
       readRanges(consumer, searches);
-      searches.forEach(
-          (partition, search) -> {
-            if (search.isDone()) {
-              starts.put(partition, search.startOffset());
-            } else {
-              search.extend();
-            }
-          });
+      searches.forEach((partition, search) -> {
+        if (search.isDone()) {
+          starts.put(partition, search.startOffset());
+        } else {
+          search.extend();
+        }
+      });
       searches.keySet().removeAll(starts.keySet());
     }
     return starts;
@@ -67,11 +65,10 @@ final class LastRecords {
       throws CommandException {
     consumer.assign(List.copyOf(searches.keySet()));
     Map<TopicPartition, Long> ends = new HashMap<>();
-    searches.forEach(
-        (partition, search) -> {
-          consumer.seek(partition, search.rangeStart);
-          ends.put(partition, search.rangeEnd);
-        });
+    searches.forEach((partition, search) -> {
+      consumer.seek(partition, search.rangeStart);
+      ends.put(partition, search.rangeEnd);
+    });
     EndOffsets remaining = new EndOffsets(consumer, ends);
     while (!remaining.areReached()) {
       remaining.requireProgress();

@@ -131,12 +131,11 @@ public final class ProduceCommand implements Callable<Integer> {
 
   private static Properties adminConfigs(Properties configs) {
     Properties connection = new Properties();
-    configs.forEach(
-        (key, value) -> {
-          if (AdminClientConfig.configNames().contains(String.valueOf(key))) {
-            connection.put(key, value);
-          }
-        });
+    configs.forEach((key, value) -> {
+      if (AdminClientConfig.configNames().contains(String.valueOf(key))) {
+        connection.put(key, value);
+      }
+    });
     AdminCommand.avoidSilentBrokers(connection, true);
     return connection;
   }

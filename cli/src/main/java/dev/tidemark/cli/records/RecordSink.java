@@ -42,7 +42,7 @@ interface RecordSink extends AutoCloseable {
 
     @Override
     public void send(ProducerRecord<byte[], byte[]> record, Consumer<@Nullable Exception> outcome) {
-      var unused = producer.send(record, (metadata, error) -> outcome.accept(error));
+      var _ = producer.send(record, (metadata, error) -> outcome.accept(error));
     }
 
     @Override

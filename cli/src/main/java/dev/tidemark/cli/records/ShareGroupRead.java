@@ -96,7 +96,7 @@ record ShareGroupRead(String topic, RecordLines lines, long maxMessages, long ti
       }
       return taken < maxMessages;
     } finally {
-      var unused = writer.shutdownNow();
+      var _ = writer.shutdownNow();
     }
   }
 
@@ -106,10 +106,9 @@ record ShareGroupRead(String topic, RecordLines lines, long maxMessages, long ti
    */
   private static boolean isFetching(KafkaShareConsumer<?, ?> consumer) {
     return consumer.metrics().entrySet().stream()
-        .anyMatch(
-            one ->
-                one.getKey().name().equals("fetch-total")
-                    && ((Number) one.getValue().metricValue()).intValue() > 1);
+        .anyMatch(one ->
+            one.getKey().name().equals("fetch-total")
+                && ((Number) one.getValue().metricValue()).intValue() > 1);
   }
 
   private void write(ConsumerRecord<byte[], byte[]> record, OutputStream out) {
@@ -140,12 +139,10 @@ record ShareGroupRead(String topic, RecordLines lines, long maxMessages, long ti
     }
     consumer
         .commitSync()
-        .forEach(
-            (partition, failure) ->
-                failure.ifPresent(
-                    cause ->
-                        System.err.printf(
-                            "Records of %s may be delivered again: %s%n",
-                            partition.topicPartition(), FailureText.of(cause))));
+        .forEach((partition, failure) ->
+            failure.ifPresent(cause ->
+                System.err.printf(
+                    "Records of %s may be delivered again: %s%n",
+                    partition.topicPartition(), FailureText.of(cause))));
   }
 }

@@ -37,7 +37,7 @@ final class WriteProgress implements AutoCloseable {
   }
 
   void startWatching() {
-    var unused =
+    var _ =
         watcher.scheduleWithFixedDelay(
             this::check, CHECK_INTERVAL_MS, CHECK_INTERVAL_MS, TimeUnit.MILLISECONDS);
   }
@@ -110,6 +110,6 @@ final class WriteProgress implements AutoCloseable {
 
   @Override
   public void close() {
-    var unused = watcher.shutdownNow();
+    var _ = watcher.shutdownNow();
   }
 }

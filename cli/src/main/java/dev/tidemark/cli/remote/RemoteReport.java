@@ -95,12 +95,10 @@ record RemoteReport(
   }
 
   void printPartitions() {
-    problems.forEach(
-        (partition, text) ->
-            System.out.println(TextTable.escape("Problem in " + partition + ": " + text)));
-    losses.forEach(
-        (partition, text) ->
-            System.out.println(TextTable.escape("Lost in " + partition + ": " + text)));
+    problems.forEach((partition, text) ->
+        System.out.println(TextTable.escape("Problem in " + partition + ": " + text)));
+    losses.forEach((partition, text) ->
+        System.out.println(TextTable.escape("Lost in " + partition + ": " + text)));
     unknown.forEach(line -> System.out.println("Not known: " + line));
   }
 }

@@ -44,23 +44,21 @@ final class RemoteStatusCommand implements Callable<Integer> {
     TextTable brokers = new TextTable("BROKER", "STATE", "FOR", "CAUSE");
     report
         .brokers()
-        .forEach(
-            one ->
-                brokers.add(
-                    one.id(), one.state(), Phrases.duration(one.forMs() / 1_000), one.detail()));
+        .forEach(one ->
+            brokers.add(
+                one.id(), one.state(), Phrases.duration(one.forMs() / 1_000), one.detail()));
     brokers.print();
     System.out.println();
     TextTable topics = new TextTable("TOPIC", "LOCAL", "REMOTE", "TO-UPLOAD", "OVERDUE");
     report
         .topics()
-        .forEach(
-            (name, usage) ->
-                topics.add(
-                    name,
-                    Phrases.megabytes((double) usage.localBytes()),
-                    Phrases.megabytes((double) usage.remoteBytes()),
-                    Phrases.megabytes((double) usage.lagBytes()),
-                    usage.overdueMs() == 0 ? "" : Phrases.duration(usage.overdueMs() / 1_000)));
+        .forEach((name, usage) ->
+            topics.add(
+                name,
+                Phrases.megabytes((double) usage.localBytes()),
+                Phrases.megabytes((double) usage.remoteBytes()),
+                Phrases.megabytes((double) usage.lagBytes()),
+                usage.overdueMs() == 0 ? "" : Phrases.duration(usage.overdueMs() / 1_000)));
     if (!report.topics().isEmpty()) {
       topics.print();
     } else if (report.unknown().isEmpty()) {

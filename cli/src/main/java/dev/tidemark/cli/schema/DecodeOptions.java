@@ -47,7 +47,7 @@ public final class DecodeOptions {
     }
     if (decodes) {
       RegistryClient client = registry.client(bootstrap);
-      JsonNode unused = client.get("/schemas/types");
+      JsonNode _ = client.get("/schemas/types");
       codec = new RecordCodec(client);
     }
   }

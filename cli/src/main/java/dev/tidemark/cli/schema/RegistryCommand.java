@@ -37,7 +37,7 @@ abstract class RegistryCommand implements Callable<Integer> {
   /** A new subject is no error, but a mistyped one looks the same. */
   static void warnIfNew(RegistryClient client, String subject) throws CommandException {
     try {
-      JsonNode unused = client.get(pathOf(subject) + "/versions");
+      JsonNode _ = client.get(pathOf(subject) + "/versions");
     } catch (RegistryException e) {
       if (e.error() != RegistryError.SUBJECT_NOT_FOUND) {
         throw e;

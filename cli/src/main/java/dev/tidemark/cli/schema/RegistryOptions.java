@@ -123,12 +123,11 @@ public final class RegistryOptions {
 
   private static SSLContext tls(Map<String, String> configs) {
     Map<String, String> own = new HashMap<>(configs);
-    configs.forEach(
-        (key, value) -> {
-          if (key.startsWith(OWN_PREFIX + "ssl.")) {
-            own.put(key.substring(OWN_PREFIX.length()), value);
-          }
-        });
+    configs.forEach((key, value) -> {
+      if (key.startsWith(OWN_PREFIX + "ssl.")) {
+        own.put(key.substring(OWN_PREFIX.length()), value);
+      }
+    });
     try (CheckedEngineFactory factory = new CheckedEngineFactory()) {
       factory.configure(new ConfigDef().withClientSslSupport().parse(own));
       return factory.sslContext();

@@ -79,7 +79,7 @@ final class SchemaConfigCommand extends RegistryCommand {
       return;
     }
     try {
-      JsonNode unused =
+      JsonNode _ =
           value.equalsIgnoreCase(DEFAULT)
               ? client.send("DELETE", path, null)
               : client.send(

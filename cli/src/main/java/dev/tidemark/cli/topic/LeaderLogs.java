@@ -59,12 +59,11 @@ final class LeaderLogs {
 
   private void add(Integer broker, LogDirDescription dir) {
     dir.replicaInfos()
-        .forEach(
-            (partition, replica) -> {
-              if (broker.equals(leaders.get(partition)) && !replica.isFuture()) {
-                sizes.put(partition, replica.size());
-              }
-            });
+        .forEach((partition, replica) -> {
+          if (broker.equals(leaders.get(partition)) && !replica.isFuture()) {
+            sizes.put(partition, replica.size());
+          }
+        });
   }
 
   /**

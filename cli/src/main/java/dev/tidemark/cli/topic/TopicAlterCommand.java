@@ -92,9 +92,8 @@ final class TopicAlterCommand extends AdminCommand {
       throws CommandException, InterruptedException {
     Map<String, String> configs = commit.isQuorum() ? commit.configs(replicas) : Map.of();
     List<AlterConfigOp> changes = new ArrayList<>();
-    configs.forEach(
-        (key, value) ->
-            changes.add(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET)));
+    configs.forEach((key, value) ->
+        changes.add(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET)));
     if (!commit.isQuorum()) {
       changes.add(
           new AlterConfigOp(

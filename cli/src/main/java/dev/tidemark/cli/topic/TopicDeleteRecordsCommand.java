@@ -116,7 +116,7 @@ final class TopicDeleteRecordsCommand extends AdminCommand {
     List<OffsetTarget> done = new ArrayList<>();
     for (OffsetTarget one : targets) {
       try {
-        var unused = await(Objects.requireNonNull(results.get(one.partition())));
+        var _ = await(Objects.requireNonNull(results.get(one.partition())));
         done.add(one);
       } catch (CommandException e) {
         if (e.getCause() instanceof TopicAuthorizationException) {

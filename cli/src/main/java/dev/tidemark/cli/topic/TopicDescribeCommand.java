@@ -145,11 +145,8 @@ final class TopicDescribeCommand extends AdminCommand {
 
   private List<TopicPartitionInfo> selected(TopicDescription topic) {
     return topic.partitions().stream()
-        .filter(
-            one ->
-                !underReplicated
-                    || one.leader() == null
-                    || one.isr().size() < one.replicas().size())
+        .filter(one ->
+            !underReplicated || one.leader() == null || one.isr().size() < one.replicas().size())
         .toList();
   }
 

@@ -96,14 +96,13 @@ final class TopicElectCommand extends AdminCommand {
   private static void report(Map<TopicPartition, Optional<Throwable>> results)
       throws CommandException {
     List<String> errors = new ArrayList<>();
-    results.forEach(
-        (partition, failure) -> {
-          if (failure.isPresent()) {
-            errors.add(partition + ": " + FailureText.of(failure.get()));
-          } else {
-            System.out.println("Elected a leader of " + partition + ".");
-          }
-        });
+    results.forEach((partition, failure) -> {
+      if (failure.isPresent()) {
+        errors.add(partition + ": " + FailureText.of(failure.get()));
+      } else {
+        System.out.println("Elected a leader of " + partition + ".");
+      }
+    });
     if (!errors.isEmpty()) {
       throw CommandException.failed(String.join("; ", errors));
     }

@@ -77,14 +77,13 @@ final class TopicMovesCommand extends AdminCommand {
       return;
     }
     TextTable table = new TextTable("PARTITION", "REPLICAS", "ADDING", "REMOVING", "LEFT");
-    moves.forEach(
-        (partition, move) ->
-            table.add(
-                partition,
-                Reassignments.text(move.replicas()),
-                Reassignments.text(move.addingReplicas()),
-                Reassignments.text(move.removingReplicas()),
-                Optional.ofNullable(left.get(partition)).map(MoveText::bytes).orElse("unknown")));
+    moves.forEach((partition, move) ->
+        table.add(
+            partition,
+            Reassignments.text(move.replicas()),
+            Reassignments.text(move.addingReplicas()),
+            Reassignments.text(move.removingReplicas()),
+            Optional.ofNullable(left.get(partition)).map(MoveText::bytes).orElse("unknown")));
     table.print();
   }
 }

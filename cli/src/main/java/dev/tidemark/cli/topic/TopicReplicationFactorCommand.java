@@ -80,10 +80,9 @@ final class TopicReplicationFactorCommand extends MoveCommand {
   private void checkMinIsr(Admin admin, Plan plan) throws CommandException, InterruptedException {
     Map<String, Boolean> isLowered = new TreeMap<>();
     plan.moves()
-        .forEach(
-            move ->
-                isLowered.merge(
-                    move.partition().topic(), move.from().size() > factor, Boolean::logicalOr));
+        .forEach(move ->
+            isLowered.merge(
+                move.partition().topic(), move.from().size() > factor, Boolean::logicalOr));
     List<ConfigResource> topics =
         isLowered.keySet().stream()
             .map(name -> new ConfigResource(ConfigResource.Type.TOPIC, name))
@@ -119,10 +118,9 @@ final class TopicReplicationFactorCommand extends MoveCommand {
     boolean wouldGrow =
         plan.moves().stream()
             .filter(move -> move.from().size() > factor)
-            .anyMatch(
-                move ->
-                    InternalTopics.wouldGrow(
-                        move.partition().topic(), factor, cluster.brokerConfigs()));
+            .anyMatch(move ->
+                InternalTopics.wouldGrow(
+                    move.partition().topic(), factor, cluster.brokerConfigs()));
     if (wouldGrow && Moves.isUpgraded(admin)) {
       String key = HealingConfig.GROW_INTERNAL_TOPICS;
       if (!options.dryRun) {

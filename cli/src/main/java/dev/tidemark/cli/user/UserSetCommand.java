@@ -78,7 +78,7 @@ final class UserSetCommand extends AdminCommand {
     password = read;
   }
 
-  // System.console() is null without a terminal on Java 17 and 25.
+  // System.console() is null without a terminal on Java 25.
   @SuppressWarnings("SystemConsoleNull")
   private @Nullable String readPassword() throws IOException, CommandException {
     if (passwordFile != null) {

@@ -105,17 +105,15 @@ public final class VerifyCommand implements Callable<Integer> {
                 .filter(one -> selected.contains(new TopicPartition(one.topic(), one.partition())))
                 .toList(),
             RemoteUsage.leadersIn(survey.snapshots()).stream()
-                .filter(
-                    one ->
-                        one.clientStartOffset() < one.logStartOffset()
-                            && selected.contains(one.topicPartition()))
-                .map(
-                    one ->
-                        new History(
-                            one.topic(),
-                            one.partition(),
-                            one.clientStartOffset(),
-                            one.logStartOffset()))
+                .filter(one ->
+                    one.clientStartOffset() < one.logStartOffset()
+                        && selected.contains(one.topicPartition()))
+                .map(one ->
+                    new History(
+                        one.topic(),
+                        one.partition(),
+                        one.clientStartOffset(),
+                        one.logStartOffset()))
                 .toList());
     output.print(report, () -> printText(report));
     Set<String> denied = verification.deniedTopics();
@@ -187,13 +185,12 @@ public final class VerifyCommand implements Callable<Integer> {
           "Not checked: the history that only the bucket has, in %s. A broker checks it whenever it is read, as by a first backup or 'tidemark consume --from-beginning'.%n",
           Phrases.firstAndCount(
               report.unchecked().stream()
-                  .map(
-                      one ->
-                          "%s-%d (offsets %s)"
-                              .formatted(
-                                  one.topic(),
-                                  one.partition(),
-                                  offsets(one.startOffset(), one.endOffset())))
+                  .map(one ->
+                      "%s-%d (offsets %s)"
+                          .formatted(
+                              one.topic(),
+                              one.partition(),
+                              offsets(one.startOffset(), one.endOffset())))
                   .toList()));
     }
     Set<Status> found =

@@ -16,38 +16,35 @@ final class SlowLink implements AutoCloseable {
   SlowLink(int targetPort) throws IOException {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     listener = new ServerSocket(0, 0, loopback);
-    CompletableFuture<?> unused =
-        ClusterCalls.async(
-            () -> {
-              while (true) { // until accept fails on the closed listener
-                serve(listener.accept(), loopback, targetPort);
-              }
-            });
+    CompletableFuture<?> _ =
+        ClusterCalls.async(() -> {
+          while (true) { // until accept fails on the closed listener
+            serve(listener.accept(), loopback, targetPort);
+          }
+        });
   }
 
   private void serve(Socket client, InetAddress host, int port) {
-    CompletableFuture<?> unused =
-        ClusterCalls.async(
-            () -> {
-              try (client;
-                  Socket server = new Socket(host, port)) {
-                return CompletableFuture.anyOf(
-                        copy(client, server, () -> 0), copy(server, client, () -> delayMs))
-                    .get();
-              }
-            });
+    CompletableFuture<?> _ =
+        ClusterCalls.async(() -> {
+          try (client;
+              Socket server = new Socket(host, port)) {
+            return CompletableFuture.anyOf(
+                    copy(client, server, () -> 0), copy(server, client, () -> delayMs))
+                .get();
+          }
+        });
   }
 
   private static CompletableFuture<?> copy(Socket from, Socket to, IntSupplier latencyMs) {
-    return ClusterCalls.async(
-        () -> {
-          byte[] buffer = new byte[1 << 16];
-          for (int count; (count = from.getInputStream().read(buffer)) >= 0; ) {
-            Thread.sleep(latencyMs.getAsInt());
-            to.getOutputStream().write(buffer, 0, count);
-          }
-          return null;
-        });
+    return ClusterCalls.async(() -> {
+      byte[] buffer = new byte[1 << 16];
+      for (int count; (count = from.getInputStream().read(buffer)) >= 0; ) {
+        Thread.sleep(latencyMs.getAsInt());
+        to.getOutputStream().write(buffer, 0, count);
+      }
+      return null;
+    });
   }
 
   int port() {

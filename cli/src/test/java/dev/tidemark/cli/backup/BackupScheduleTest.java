@@ -118,12 +118,10 @@ class BackupScheduleTest implements BackupSchedule.Timer {
     CommandException usage = CommandException.usage("no such kind of target");
     var schedule = new BackupSchedule(Duration.ofMinutes(1), this, failures::add);
 
-    assertThatThrownBy(
-            () ->
-                schedule.run(
-                    minAgeMs -> {
-                      throw usage;
-                    }))
+    assertThatThrownBy(() ->
+            schedule.run(minAgeMs -> {
+              throw usage;
+            }))
         .isSameAs(usage);
   }
 

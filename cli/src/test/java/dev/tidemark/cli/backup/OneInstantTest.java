@@ -46,16 +46,15 @@ class OneInstantTest extends WithBackedUpCluster {
     cluster.create("position", 1, COMPACTED);
     AtomicBoolean isDone = new AtomicBoolean();
     var source =
-        background.submit(
-            () -> {
-              try (var producer = cluster.producer(Map.of("linger.ms", "0"))) {
-                for (int line = 1; !isDone.get(); line++) {
-                  producer.send(new ProducerRecord<>("lines", "" + line)).get();
-                  producer.send(new ProducerRecord<>("position", "file", "" + line)).get();
-                }
-              }
-              return null;
-            });
+        background.submit(() -> {
+          try (var producer = cluster.producer(Map.of("linger.ms", "0"))) {
+            for (int line = 1; !isDone.get(); line++) {
+              producer.send(new ProducerRecord<>("lines", "" + line)).get();
+              producer.send(new ProducerRecord<>("position", "file", "" + line)).get();
+            }
+          }
+          return null;
+        });
     Await.until("a position", () -> cluster.offset("position", OffsetSpec.latest()) > 100);
 
     assertThat(backup("--rate 1MB").requireSuccess().err()).doesNotContain("not one instant");

@@ -158,7 +158,7 @@ class OnlineBackupTest extends WithBackedUpCluster {
     List<String> first = fill("t", List.of("a"));
     backup("").requireSuccess();
     cluster.write("t", LARGE);
-    var unused = background.submit(() -> backup("--rate 200kB"));
+    var _ = background.submit(() -> backup("--rate 200kB"));
     Await.until("progress", () -> !files("progress.json.gz").isEmpty());
     CommandUnderTest second = backup("");
     assertThat(second.err()).contains("another backup is writing");
@@ -205,18 +205,17 @@ class OnlineBackupTest extends WithBackedUpCluster {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     try (ServerSocket dying = new ServerSocket(ports.get(0), 1, loopback);
         ServerSocket late = new ServerSocket()) {
-      var unused =
-          background.submit(
-              () -> {
-                try (dying) {
-                  relayAll(dying.accept());
-                }
-                late.bind(new InetSocketAddress(loopback, ports.get(1)));
-                while (true) {
-                  Socket client = late.accept();
-                  var unusedConnection = ClusterCalls.async(() -> relayAll(client));
-                }
-              });
+      var _ =
+          background.submit(() -> {
+            try (dying) {
+              relayAll(dying.accept());
+            }
+            late.bind(new InetSocketAddress(loopback, ports.get(1)));
+            while (true) {
+              Socket client = late.accept();
+              var unusedConnection = ClusterCalls.async(() -> relayAll(client));
+            }
+          });
       String servers = "127.0.0.1:%d,127.0.0.1:%d".formatted(ports.get(0), ports.get(1));
 
       CommandUnderTest.against(servers, "", "backup --timeout 10s --to " + backups)

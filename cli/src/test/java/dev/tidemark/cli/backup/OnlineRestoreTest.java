@@ -37,7 +37,7 @@ class OnlineRestoreTest extends WithBackedUpCluster {
         "t", 3, Map.of("message.timestamp.type", "LogAppendTime", "max.message.bytes", "9000000"));
     try (var producer = cluster.producer(Map.of("compression.type", "gzip", "linger.ms", "1000"))) {
       for (int i = 0; i < 10; i++) {
-        var unused =
+        var _ =
             producer.send(
                 new ProducerRecord<>(
                     "t", 0, "k" + i, "v", new RecordHeaders().add("h", new byte[] {1})));
@@ -205,9 +205,8 @@ class OnlineRestoreTest extends WithBackedUpCluster {
             .map(String::strip)
             .filter(line -> line.matches("bin/tidemark .* /backups/main.*"))
             .filter(line -> !line.contains("--every")) // which never ends
-            .map(
-                line ->
-                    line.replace("bin/tidemark ", "").replace("/backups/main", backups.toString()))
+            .map(line ->
+                line.replace("bin/tidemark ", "").replace("/backups/main", backups.toString()))
             .toList();
     List<String> restores = commands.stream().filter(one -> one.startsWith("restore ")).toList();
     assertThat(restores).hasSize(3);
@@ -226,7 +225,7 @@ class OnlineRestoreTest extends WithBackedUpCluster {
     List<String> records = fill("t", LARGE);
     backup("").requireSuccess();
     cluster.delete("t");
-    var unused = background.submit(() -> restore("--topic t --rate 1kB"));
+    var _ = background.submit(() -> restore("--topic t --rate 1kB"));
     cluster.awaitTopic("t", true);
     Await.until("some records", () -> cluster.offset("t", OffsetSpec.latest()) > 0);
     interrupt();

@@ -38,7 +38,7 @@ class RestoreScopeTest extends WithBackedUpCluster {
   }
 
   private void interruptRestore(String options) throws Exception {
-    var unused = background.submit(() -> restore("--rate 1kB " + options));
+    var _ = background.submit(() -> restore("--rate 1kB " + options));
     cluster.awaitTopic("t", true);
     Await.until("some records", () -> cluster.offset("t", OffsetSpec.latest()) > 0);
     interrupt();

@@ -22,7 +22,7 @@ class UnfinishedRestoreTest extends WithBackedUpCluster {
   void interruptARestore() throws Exception {
     records = fill("t", LARGE);
     backup("").requireSuccess();
-    var unused = background.submit(() -> restore("--topic t --as copy --rate 1kB"));
+    var _ = background.submit(() -> restore("--topic t --as copy --rate 1kB"));
     cluster.awaitTopic("copy", true);
     Await.until("some records", () -> cluster.offset("copy", OffsetSpec.latest()) > 0);
     interrupt();

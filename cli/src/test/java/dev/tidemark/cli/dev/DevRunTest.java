@@ -52,18 +52,17 @@ class DevRunTest {
     for (int id = 1; id <= 3; id++) {
       write(folder.resolve("broker-" + id).resolve("meta.properties"), "version=1\n");
     }
-    assertThatThrownBy(
-            () ->
-                DevCluster.start(
-                    brokers,
-                    null,
-                    0,
-                    0,
-                    folder,
-                    DevSecurity.NONE,
-                    id -> Map.of(),
-                    new DevOverrides(Map.of()),
-                    null))
+    assertThatThrownBy(() ->
+            DevCluster.start(
+                brokers,
+                null,
+                0,
+                0,
+                folder,
+                DevSecurity.NONE,
+                id -> Map.of(),
+                new DevOverrides(Map.of()),
+                null))
         .isInstanceOf(CommandException.class)
         .hasMessage(
             "%s holds a cluster of 3 brokers and cannot be started with %d; use --brokers 3, or choose another directory with --data-dir",
@@ -191,9 +190,12 @@ class DevRunTest {
   @ValueSource(strings = {"1000", "7d"})
   void aFileIsAppliedBeforeTheReadyLineOrFailsTheStart(String retention, @TempDir Path files)
       throws Exception {
-    String yaml =
-        "{topics: {a: {replication-factor: 3, configs: {retention.ms: %s}}}, users: {bob: }}";
-    Path file = write(files.resolve("cluster.yaml"), yaml.formatted(retention));
+
+    Path file =
+        write(
+            files.resolve("cluster.yaml"),
+            "{topics: {a: {replication-factor: 3, configs: {retention.ms: %s}}}, users: {bob: }}"
+                .formatted(retention));
     Process dev = ephemeralDev("-XX:TieredStopAtLevel=1", "--brokers", "1", "--apply", "" + file);
     try (BufferedReader said = dev.inputReader(UTF_8)) {
       String line =

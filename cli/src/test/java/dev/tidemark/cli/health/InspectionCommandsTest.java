@@ -48,11 +48,10 @@ class InspectionCommandsTest {
   private static LocalNodes nodes;
   private Survey survey;
   private final PrintedRemedies remedies =
-      new PrintedRemedies(
-          () ->
-              JSON.valueToTree(
-                  Doctor.examine(survey, Map.of(), List.of(), List.of())
-                      .withOptions(" -b " + nodes.address(1))));
+      new PrintedRemedies(() ->
+          JSON.valueToTree(
+              Doctor.examine(survey, Map.of(), List.of(), List.of())
+                  .withOptions(" -b " + nodes.address(1))));
 
   @BeforeAll
   static void start(@TempDir Path directory) throws IOException {

@@ -136,13 +136,9 @@ final class CutCommand {
 
   private DescribeConfigsResult withSourceConfigs(DescribeConfigsResult result) {
     var configs = new HashMap<>(result.values());
-    configs.replaceAll(
-        (resource, future) ->
-            future.thenApply(
-                config ->
-                    new Config(
-                        Stream.concat(config.entries().stream(), sourceConfigs.stream())
-                            .toList())));
+    configs.replaceAll((resource, future) ->
+        future.thenApply(config ->
+            new Config(Stream.concat(config.entries().stream(), sourceConfigs.stream()).toList())));
     return new DescribeConfigsResult(configs) {};
   }
 

@@ -140,16 +140,15 @@ class LinkCommandsTest {
         var second = old.transactional("second")) {
       // Brief transactions pass the checks. They overlap, so the fence leaves one open.
       var writing =
-          ClusterCalls.async(
-              () -> {
-                first.beginTransaction();
-                for (int turn = 0; ; turn++) {
-                  var producer = turn % 2 == 0 ? second : first;
-                  producer.beginTransaction();
-                  producer.send(new ProducerRecord<>("t", "x")).get();
-                  (turn % 2 == 0 ? first : second).commitTransaction();
-                }
-              });
+          ClusterCalls.async(() -> {
+            first.beginTransaction();
+            for (int turn = 0; ; turn++) {
+              var producer = turn % 2 == 0 ? second : first;
+              producer.beginTransaction();
+              producer.send(new ProducerRecord<>("t", "x")).get();
+              (turn % 2 == 0 ? first : second).commitTransaction();
+            }
+          });
 
       next.run("link promote l --timeout 5s", old)
           .requireRejected(ExitCodes.FAILURE, "timed out", "the source takes writes again");

@@ -83,12 +83,10 @@ class LinkModelTest {
     return only != null
         ? Stream.of(List.of(only))
         : LongStream.range(0, Long.getLong("tidemark.rounds", 1))
-            .mapToObj(
-                round ->
-                    LongStream.rangeClosed(
-                            round * SEEDS_PER_ROUND + 1, (round + 1) * SEEDS_PER_ROUND)
-                        .boxed()
-                        .toList());
+            .mapToObj(round ->
+                LongStream.rangeClosed(round * SEEDS_PER_ROUND + 1, (round + 1) * SEEDS_PER_ROUND)
+                    .boxed()
+                    .toList());
   }
 
   @ParameterizedTest

@@ -149,12 +149,11 @@ class MoveCommandsTest {
     nodes.run("produce orders", ("x".repeat(500_000) + "\n").repeat(8)).requireSuccess();
     startFourth();
     var stopped =
-        ClusterCalls.async(
-            () -> {
-              Await.until("the move", () -> nodes.logDir(4).resolve("orders-0").toFile().exists());
-              nodes.stop(1);
-              return true;
-            });
+        ClusterCalls.async(() -> {
+          Await.until("the move", () -> nodes.logDir(4).resolve("orders-0").toFile().exists());
+          nodes.stop(1);
+          return true;
+        });
     assertThat(move("broker retire 1 --throttle 1MB/s").requireSuccess().out())
         .contains("Node 1 is retired");
     stopped.join();

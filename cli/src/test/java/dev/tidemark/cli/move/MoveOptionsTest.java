@@ -27,10 +27,8 @@ class MoveOptionsTest {
         new ClusterModel(
             List.of(broker(1, sizes), broker(2, Map.of())),
             sizes.keySet().stream()
-                .map(
-                    id ->
-                        new ClusterModel.Partition(
-                            id, List.of(1), List.of(), List.of(), List.of(1), 1))
+                .map(id ->
+                    new ClusterModel.Partition(id, List.of(1), List.of(), List.of(), List.of(1), 1))
                 .toList());
     return new LiveCluster(new ClusterState(List.of(), Map.of()), model, Map.of());
   }

@@ -53,14 +53,12 @@ class TokenCommandsTest {
             "0 ms",
             "--consistency linearizable",
             "0 ms")
-        .forEach(
-            (level, staleness) -> {
-              CommandUnderTest read = run("", "consume levels " + level).requireSuccess();
-              assertThat(read.out()).isEqualTo("a\nb\n");
-              assertThat(read.err())
-                  .contains(
-                      "levels-0: position 2, staleness " + staleness, "token " + tokens.get(1));
-            });
+        .forEach((level, staleness) -> {
+          CommandUnderTest read = run("", "consume levels " + level).requireSuccess();
+          assertThat(read.out()).isEqualTo("a\nb\n");
+          assertThat(read.err())
+              .contains("levels-0: position 2, staleness " + staleness, "token " + tokens.get(1));
+        });
     assertThat(run("", "consume levels --consistency eventual --max-messages 1").out())
         .isEqualTo("a\n");
     run("c", "produce other").requireSuccess();
@@ -90,17 +88,17 @@ class TokenCommandsTest {
       delimiter = '|',
       textBlock =
           """
-      produce t --print-token --acks 0 | 2 | needs an acknowledgment
-      consume t --consistency strong | 2 | not one of eventual
-      consume t --consistency session | 2 | needs --token
-      consume t --consistency bounded | 2 | needs --max-staleness
-      consume t --consistency eventual --max-staleness 1s | 2 | applies to --consistency bounded
-      consume t --max-staleness 5 | 2 | a number and a unit
-      consume t --token abc | 2 | Invalid token
-      consume t --token= | 2 | token
-      consume t --consistency linearizable --group g | 2 | tidemark.read.max.staleness.ms
-      consume t --consistency linearizable | 1 | does not exist
-      """)
+          produce t --print-token --acks 0 | 2 | needs an acknowledgment
+          consume t --consistency strong | 2 | not one of eventual
+          consume t --consistency session | 2 | needs --token
+          consume t --consistency bounded | 2 | needs --max-staleness
+          consume t --consistency eventual --max-staleness 1s | 2 | applies to --consistency bounded
+          consume t --max-staleness 5 | 2 | a number and a unit
+          consume t --token abc | 2 | Invalid token
+          consume t --token= | 2 | token
+          consume t --consistency linearizable --group g | 2 | tidemark.read.max.staleness.ms
+          consume t --consistency linearizable | 1 | does not exist
+          """)
   void errorsAreExplained(String command, int exitCode, String message) {
     run("", command).requireRejected(exitCode, message);
   }

@@ -49,25 +49,24 @@ final class DiscoveryRules {
     Filter<MetadataResponseData> filter = new Filter<>(request, MetadataResponseData.class);
     MetadataRequestData data = request.data(MetadataRequestData.class);
     boolean all = ((MetadataRequest) request.body()).isAllTopics();
-    filter.amend(
-        response -> {
-          FilteredField.respond(
-              data,
-              response,
-              () ->
-                  !caller.topics().topicsByName().keySet().stream()
-                      .allMatch(name -> caller.has(DESCRIBE, TOPIC, name)));
-          // In version 0, a request whose topics were all removed reads as a request for all
-          // topics.
-          if (!all && data.topics().isEmpty()) {
-            response.topics().clear();
-          }
-          if (!all) {
-            response.topics().forEach(topic -> AuthorizedOperations.grant(topic, caller));
-          }
-          response.setClusterAuthorizedOperations(
-              onCluster(response.clusterAuthorizedOperations(), caller));
-        });
+    filter.amend(response -> {
+      FilteredField.respond(
+          data,
+          response,
+          () ->
+              !caller.topics().topicsByName().keySet().stream()
+                  .allMatch(name -> caller.has(DESCRIBE, TOPIC, name)));
+      // In version 0, a request whose topics were all removed reads as a request for all
+      // topics.
+      if (!all && data.topics().isEmpty()) {
+        response.topics().clear();
+      }
+      if (!all) {
+        response.topics().forEach(topic -> AuthorizedOperations.grant(topic, caller));
+      }
+      response.setClusterAuthorizedOperations(
+          onCluster(response.clusterAuthorizedOperations(), caller));
+    });
     if (!all) {
       long byId = countIds(data);
       filter.remove(
@@ -122,13 +121,12 @@ final class DiscoveryRules {
     int named = data.topics().size();
     return new Filter<>(request, DescribeTopicPartitionsResponseData.class)
         .precheck(caller, response -> response.topics().stream(), topic -> granted(topic, caller))
-        .amend(
-            response -> {
-              KeyedCollections.reserve(response.topics(), named);
-              for (DescribeTopicPartitionsResponseTopic topic : response.topics()) {
-                topic.setTopicAuthorizedOperations(granted(topic, caller));
-              }
-            })
+        .amend(response -> {
+          KeyedCollections.reserve(response.topics(), named);
+          for (DescribeTopicPartitionsResponseTopic topic : response.topics()) {
+            topic.setTopicAuthorizedOperations(granted(topic, caller));
+          }
+        })
         .remove(
             data.topics(),
             topic -> caller.check(DESCRIBE, TOPIC, topic.name()),
@@ -149,10 +147,9 @@ final class DiscoveryRules {
 
   static boolean describeBrokers(Request request, Permissions caller) {
     return new Filter<>(request, DescribeClusterResponseData.class)
-        .amend(
-            response ->
-                response.setClusterAuthorizedOperations(
-                    onCluster(response.clusterAuthorizedOperations(), caller)))
+        .amend(response ->
+            response.setClusterAuthorizedOperations(
+                onCluster(response.clusterAuthorizedOperations(), caller)))
         .admit();
   }
 

@@ -86,14 +86,13 @@ final class Filter<R extends ApiMessage> {
    * checks for a large response can run in advance.
    */
   <T> Filter<R> precheck(Permissions caller, Function<R, Stream<T>> entries, Consumer<T> check) {
-    request.setPrechecks(
-        response -> {
-          caller.rememberDecisions();
-          return entries
-              .apply(type.cast(response))
-              .<Runnable>map(entry -> () -> check.accept(entry))
-              .toList();
-        });
+    request.setPrechecks(response -> {
+      caller.rememberDecisions();
+      return entries
+          .apply(type.cast(response))
+          .<Runnable>map(entry -> () -> check.accept(entry))
+          .toList();
+    });
     return this;
   }
 

@@ -75,26 +75,23 @@ final class GroupRules {
                 caller,
                 response -> response.groups().stream(),
                 group -> caller.has(DESCRIBE, GROUP, group.groupId()))
-            .amend(
-                response ->
-                    response.setGroups(
-                        Filter.only(
-                            response.groups(),
-                            group -> caller.has(DESCRIBE, GROUP, group.groupId()))))
+            .amend(response ->
+                response.setGroups(
+                    Filter.only(
+                        response.groups(), group -> caller.has(DESCRIBE, GROUP, group.groupId()))))
             .admit();
   }
 
   static boolean describe(Request request, Permissions caller) {
     List<String> groups = request.data(DescribeGroupsRequestData.class).groups();
     return new Filter<>(request, DescribeGroupsResponseData.class)
-        .amend(
-            response -> {
-              for (var group : response.groups()) {
-                group.setAuthorizedOperations(
-                    AuthorizedOperations.granted(
-                        group.authorizedOperations(), caller, GROUP, group.groupId()));
-              }
-            })
+        .amend(response -> {
+          for (var group : response.groups()) {
+            group.setAuthorizedOperations(
+                AuthorizedOperations.granted(
+                    group.authorizedOperations(), caller, GROUP, group.groupId()));
+          }
+        })
         .remove(
             groups,
             group -> caller.check(DESCRIBE, GROUP, group),
@@ -112,9 +109,8 @@ final class GroupRules {
             caller,
             response -> response.groups().stream().flatMap(GroupRules::assignedTopics).distinct(),
             topic -> caller.has(DESCRIBE, TOPIC, topic))
-        .amend(
-            response ->
-                response.setGroups(Filter.map(response.groups(), one -> visible(one, caller))))
+        .amend(response ->
+            response.setGroups(Filter.map(response.groups(), one -> visible(one, caller))))
         .remove(
             groups,
             group -> caller.check(DESCRIBE, GROUP, group),

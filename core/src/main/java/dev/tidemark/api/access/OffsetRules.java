@@ -157,12 +157,11 @@ final class OffsetRules {
           i; // by position, since the response keeps the order and a group may be named twice
       List<OffsetFetchRequestTopics> topics = data.groups().get(i).topics();
       if (topics == null) {
-        filter.amend(
-            response -> {
-              OffsetFetchResponseGroup group = response.groups().get(index);
-              group.setTopics(
-                  Filter.only(group.topics(), one -> caller.has(DESCRIBE, TOPIC, one.name())));
-            });
+        filter.amend(response -> {
+          OffsetFetchResponseGroup group = response.groups().get(index);
+          group.setTopics(
+              Filter.only(group.topics(), one -> caller.has(DESCRIBE, TOPIC, one.name())));
+        });
       } else {
         filter.remove(
             topics,
@@ -207,11 +206,9 @@ final class OffsetRules {
           caller,
           response -> response.topics().stream(),
           topic -> caller.has(DESCRIBE, TOPIC, topic.name()));
-      filter.amend(
-          response ->
-              response.setTopics(
-                  Filter.only(
-                      response.topics(), topic -> caller.has(DESCRIBE, TOPIC, topic.name()))));
+      filter.amend(response ->
+          response.setTopics(
+              Filter.only(response.topics(), topic -> caller.has(DESCRIBE, TOPIC, topic.name()))));
     } else {
       filter.remove(
           data.topics(),

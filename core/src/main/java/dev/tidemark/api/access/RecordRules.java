@@ -90,7 +90,7 @@ final class RecordRules {
         }
       }
     } else {
-      var unused = filter.remove(data.topicData(), verdict, RecordRules::denyProduce);
+      var _ = filter.remove(data.topicData(), verdict, RecordRules::denyProduce);
     }
     data.topicData().forEach(topic -> CheckedTopic.mark(topic, request.version(), caller.topics()));
     return filter.admitIfAny(data.topicData());
@@ -171,10 +171,9 @@ final class RecordRules {
   private static Errors checkListing(ListOffsetsTopic topic, Permissions caller) {
     boolean forFollower =
         topic.partitions().stream()
-            .anyMatch(
-                partition ->
-                    ReadPointField.of(partition) != null
-                        || PrivateField.EARLIER_PRODUCERS.isIn(partition));
+            .anyMatch(partition ->
+                ReadPointField.of(partition) != null
+                    || PrivateField.EARLIER_PRODUCERS.isIn(partition));
     return forFollower && !caller.allowsOnCluster(CLUSTER_ACTION)
         ? Errors.TOPIC_AUTHORIZATION_FAILED
         : caller.check(DESCRIBE, TOPIC, topic.name());

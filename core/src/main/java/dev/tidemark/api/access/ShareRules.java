@@ -59,9 +59,8 @@ final class ShareRules {
             caller,
             response -> response.groups().stream().flatMap(group -> topicsOf(group)).distinct(),
             topic -> caller.has(DESCRIBE, TOPIC, topic))
-        .amend(
-            response ->
-                response.setGroups(Filter.map(response.groups(), one -> visible(one, caller))))
+        .amend(response ->
+            response.setGroups(Filter.map(response.groups(), one -> visible(one, caller))))
         .remove(
             groups,
             group -> caller.check(DESCRIBE, GROUP, group),
@@ -92,16 +91,14 @@ final class ShareRules {
     var groups = request.data(DescribeShareGroupOffsetsRequestData.class).groups();
     Filter<DescribeShareGroupOffsetsResponseData> filter =
         new Filter<>(request, DescribeShareGroupOffsetsResponseData.class)
-            .amend(
-                response ->
-                    response
-                        .groups()
-                        .forEach(
-                            group ->
-                                group.setTopics(
-                                    Filter.only(
-                                        group.topics(),
-                                        topic -> caller.has(DESCRIBE, TOPIC, topic.topicName())))))
+            .amend(response ->
+                response
+                    .groups()
+                    .forEach(group ->
+                        group.setTopics(
+                            Filter.only(
+                                group.topics(),
+                                topic -> caller.has(DESCRIBE, TOPIC, topic.topicName())))))
             .remove(
                 groups,
                 group -> caller.check(DESCRIBE, GROUP, group.groupId()),

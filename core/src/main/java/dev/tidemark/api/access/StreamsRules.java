@@ -37,9 +37,8 @@ final class StreamsRules {
             caller,
             response -> response.groups().stream().flatMap(group -> topicsOf(group)).distinct(),
             topic -> caller.has(DESCRIBE, TOPIC, topic))
-        .amend(
-            response ->
-                response.setGroups(Filter.map(response.groups(), one -> visible(one, caller))))
+        .amend(response ->
+            response.setGroups(Filter.map(response.groups(), one -> visible(one, caller))))
         .remove(
             groups,
             group -> caller.check(DESCRIBE, GROUP, group),
@@ -52,13 +51,12 @@ final class StreamsRules {
       return Stream.empty();
     }
     return group.topology().subtopologies().stream()
-        .flatMap(
-            one ->
-                Stream.of(
-                    one.sourceTopics().stream(),
-                    one.repartitionSinkTopics().stream(),
-                    one.repartitionSourceTopics().stream().map(TopicInfo::name),
-                    one.stateChangelogTopics().stream().map(TopicInfo::name)))
+        .flatMap(one ->
+            Stream.of(
+                one.sourceTopics().stream(),
+                one.repartitionSinkTopics().stream(),
+                one.repartitionSourceTopics().stream().map(TopicInfo::name),
+                one.stateChangelogTopics().stream().map(TopicInfo::name)))
         .flatMap(names -> names);
   }
 

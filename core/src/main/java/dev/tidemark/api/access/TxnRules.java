@@ -98,13 +98,12 @@ final class TxnRules {
   static boolean describe(Request request, Permissions caller) {
     List<String> ids = request.data(DescribeTransactionsRequestData.class).transactionalIds();
     return new Filter<>(request, DescribeTransactionsResponseData.class)
-        .amend(
-            response -> {
-              for (TransactionState state : response.transactionStates()) {
-                KeyedCollections.removeIf(
-                    state.topics(), topic -> !caller.has(DESCRIBE, TOPIC, topic.topic()));
-              }
-            })
+        .amend(response -> {
+          for (TransactionState state : response.transactionStates()) {
+            KeyedCollections.removeIf(
+                state.topics(), topic -> !caller.has(DESCRIBE, TOPIC, topic.topic()));
+          }
+        })
         .remove(
             ids,
             id -> caller.check(DESCRIBE, TRANSACTIONAL_ID, id),
@@ -122,16 +121,15 @@ final class TxnRules {
             caller,
             response -> response.transactionStates().stream(),
             state -> caller.has(DESCRIBE, TRANSACTIONAL_ID, state.transactionalId()))
-        .amend(
-            response -> {
-              int all = response.transactionStates().size();
-              response.setTransactionStates(
-                  Filter.only(
-                      response.transactionStates(),
-                      state -> caller.has(DESCRIBE, TRANSACTIONAL_ID, state.transactionalId())));
-              FilteredField.respond(
-                  request.body().data(), response, () -> response.transactionStates().size() < all);
-            })
+        .amend(response -> {
+          int all = response.transactionStates().size();
+          response.setTransactionStates(
+              Filter.only(
+                  response.transactionStates(),
+                  state -> caller.has(DESCRIBE, TRANSACTIONAL_ID, state.transactionalId())));
+          FilteredField.respond(
+              request.body().data(), response, () -> response.transactionStates().size() < all);
+        })
         .admit();
   }
 

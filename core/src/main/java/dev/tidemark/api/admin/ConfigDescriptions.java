@@ -129,17 +129,16 @@ public final class ConfigDescriptions {
   private List<DescribeConfigsResourceResult> clusterDefaults(Detail detail) {
     Map<String, String> set = new TreeMap<>(dynamic(ConfigResource.Type.BROKER, ""));
     List<DescribeConfigsResourceResult> all = new ArrayList<>();
-    set.forEach(
-        (name, value) -> {
-          ConfigKey dynamicOnly = DynamicOnlyKeys.find(name);
-          ConfigKey key = dynamicOnly == null ? BrokerKeys.find(name) : dynamicOnly;
-          Level level = new Level(name, value, ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG);
-          if (key != null) {
-            all.add(new ConfigDescription(key, List.of(level), false).describe(detail));
-          } else {
-            all.add(ConfigDescription.ofUnknownKey(name, List.of(level), detail));
-          }
-        });
+    set.forEach((name, value) -> {
+      ConfigKey dynamicOnly = DynamicOnlyKeys.find(name);
+      ConfigKey key = dynamicOnly == null ? BrokerKeys.find(name) : dynamicOnly;
+      Level level = new Level(name, value, ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG);
+      if (key != null) {
+        all.add(new ConfigDescription(key, List.of(level), false).describe(detail));
+      } else {
+        all.add(ConfigDescription.ofUnknownKey(name, List.of(level), detail));
+      }
+    });
     return all;
   }
 

@@ -51,11 +51,10 @@ public final class CreateTopicsHandler implements RequestHandler {
 
     @Override
     public void succeed(CreateTopicsResponseData result) {
-      partitions.afterCreation(
-          () -> {
-            result.topics().forEach(this::checkOnline);
-            request.respond(result);
-          });
+      partitions.afterCreation(() -> {
+        result.topics().forEach(this::checkOnline);
+        request.respond(result);
+      });
     }
 
     private void checkOnline(CreatableTopicResult topic) {

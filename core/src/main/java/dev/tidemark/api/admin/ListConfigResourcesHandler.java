@@ -4,6 +4,7 @@ import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -63,7 +64,7 @@ public final class ListConfigResourcesHandler implements RequestHandler {
     }
     Set<ConfigResource.Type> types = new LinkedHashSet<>();
     codes.forEach(code -> types.add(ConfigResource.Type.forId(code)));
-    return types;
+    return Collections.unmodifiableCollection(types);
   }
 
   private Collection<String> names(ConfigResource.Type type) {
@@ -79,12 +80,11 @@ public final class ListConfigResourcesHandler implements RequestHandler {
     view.image()
         .cluster()
         .brokers()
-        .forEach(
-            (id, broker) -> {
-              if (!broker.fenced()) {
-                names.add(Integer.toString(id));
-              }
-            });
+        .forEach((id, broker) -> {
+          if (!broker.fenced()) {
+            names.add(Integer.toString(id));
+          }
+        });
     return names;
   }
 
@@ -94,12 +94,11 @@ public final class ListConfigResourcesHandler implements RequestHandler {
         .configs()
         .resourceData()
         .keySet()
-        .forEach(
-            resource -> {
-              if (resource.type() == type) {
-                names.add(resource.name());
-              }
-            });
+        .forEach(resource -> {
+          if (resource.type() == type) {
+            names.add(resource.name());
+          }
+        });
     return names;
   }
 }

@@ -34,15 +34,14 @@ public final class LoggerConfigs {
     List<DescribeConfigsResourceResult> all = new ArrayList<>();
     levels
         .levels()
-        .forEach(
-            (logger, level) ->
-                all.add(
-                    new DescribeConfigsResourceResult()
-                        .setName(logger)
-                        .setValue(level)
-                        .setConfigSource(ConfigSource.DYNAMIC_BROKER_LOGGER_CONFIG.id())
-                        .setConfigType(ConfigType.UNKNOWN.id())
-                        .setDocumentation("")));
+        .forEach((logger, level) ->
+            all.add(
+                new DescribeConfigsResourceResult()
+                    .setName(logger)
+                    .setValue(level)
+                    .setConfigSource(ConfigSource.DYNAMIC_BROKER_LOGGER_CONFIG.id())
+                    .setConfigType(ConfigType.UNKNOWN.id())
+                    .setDocumentation("")));
     return all;
   }
 

@@ -21,26 +21,24 @@ public final class AdvertisedFeatures {
   public ApiVersionsResponseData newResponse() {
     ApiVersionsResponseData response = new ApiVersionsResponseData();
     ClusterFeatures.supported()
-        .forEach(
-            (name, range) ->
-                response
-                    .supportedFeatures()
-                    .add(
-                        new SupportedFeatureKey()
-                            .setName(name)
-                            .setMinVersion(range.min())
-                            .setMaxVersion(range.max())));
+        .forEach((name, range) ->
+            response
+                .supportedFeatures()
+                .add(
+                    new SupportedFeatureKey()
+                        .setName(name)
+                        .setMinVersion(range.min())
+                        .setMaxVersion(range.max())));
     MetadataImage image = metadata.get();
     ClusterFeatures.finalizedLevels(image)
-        .forEach(
-            (name, level) ->
-                response
-                    .finalizedFeatures()
-                    .add(
-                        new FinalizedFeatureKey()
-                            .setName(name)
-                            .setMinVersionLevel(level)
-                            .setMaxVersionLevel(level)));
+        .forEach((name, level) ->
+            response
+                .finalizedFeatures()
+                .add(
+                    new FinalizedFeatureKey()
+                        .setName(name)
+                        .setMinVersionLevel(level)
+                        .setMaxVersionLevel(level)));
     return response.setFinalizedFeaturesEpoch(image.highestOffsetAndEpoch().offset());
   }
 }

@@ -71,18 +71,17 @@ public final class DescribeQuorumHandler implements RequestHandler {
           new DescribeQuorumResponseData.TopicData().setTopicName(topic.topicName());
       topic
           .partitions()
-          .forEach(
-              partition ->
-                  result
-                      .partitions()
-                      .add(
-                          new PartitionData()
-                              .setPartitionIndex(partition.partitionIndex())
-                              .setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code())
-                              .setErrorMessage(
-                                  "Only partition 0 of "
-                                      + Topic.CLUSTER_METADATA_TOPIC_NAME
-                                      + " has a quorum.")));
+          .forEach(partition ->
+              result
+                  .partitions()
+                  .add(
+                      new PartitionData()
+                          .setPartitionIndex(partition.partitionIndex())
+                          .setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code())
+                          .setErrorMessage(
+                              "Only partition 0 of "
+                                  + Topic.CLUSTER_METADATA_TOPIC_NAME
+                                  + " has a quorum.")));
       response.topics().add(result);
     }
     return response;

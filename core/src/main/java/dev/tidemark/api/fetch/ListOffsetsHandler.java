@@ -131,7 +131,7 @@ public final class ListOffsetsHandler implements RequestHandler {
                 readCommitted,
                 data.replicaId(),
                 ReadPointField.isImpliedBy(request.header().clientId())),
-            slot.andThen(unused -> onLookedUp()),
+            slot.andThen(_ -> onLookedUp()),
             request::onHandlerFailure);
       }
     }

@@ -50,10 +50,9 @@ public final class ConsumerGroupDescribeHandler implements RequestHandler {
   private static int assignedTopics(List<DescribedGroup> described) {
     return described.stream()
         .flatMap(group -> group.members().stream())
-        .mapToInt(
-            member ->
-                member.assignment().topicPartitions().size()
-                    + member.targetAssignment().topicPartitions().size())
+        .mapToInt(member ->
+            member.assignment().topicPartitions().size()
+                + member.targetAssignment().topicPartitions().size())
         .sum();
   }
 }

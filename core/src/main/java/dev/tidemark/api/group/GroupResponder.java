@@ -25,17 +25,15 @@ final class GroupResponder {
   /** Runs {@code step} with the result of {@code future}, or fails the request. */
   static <T> void thenRun(Request request, CompletableFuture<T> future, Consumer<T> step) {
     // The returned future is not needed: the connection handles a failure to respond.
-    var unused =
-        future.whenComplete(
-            (result, failure) ->
-                Detour.onShard(
-                    () -> {
-                      if (failure != null) {
-                        request.fail(cause(failure));
-                      } else {
-                        request.runContinuation(() -> step.accept(result));
-                      }
-                    }));
+    var _ =
+        future.whenComplete((result, failure) ->
+            Detour.onShard(() -> {
+              if (failure != null) {
+                request.fail(cause(failure));
+              } else {
+                request.runContinuation(() -> step.accept(result));
+              }
+            }));
   }
 
   /** Unwraps a CompletionException. */

@@ -72,10 +72,9 @@ public final class ShareGroupHandlers {
         described -> {
           described.stream()
               .filter(group -> group.errorCode() == Errors.NONE.code())
-              .forEach(
-                  group ->
-                      group.setAuthorizedOperations(
-                          AuthorizedOperations.group(data.includeAuthorizedOperations())));
+              .forEach(group ->
+                  group.setAuthorizedOperations(
+                      AuthorizedOperations.group(data.includeAuthorizedOperations())));
           Steps.respond(
               request,
               new ShareGroupDescribeResponseData().setGroups(described),
@@ -90,17 +89,15 @@ public final class ShareGroupHandlers {
     requireEnabled(view.image());
     List<CompletableFuture<DescribeShareGroupOffsetsResponseGroup>> all =
         request.data(DescribeShareGroupOffsetsRequestData.class).groups().stream()
-            .map(
-                group ->
-                    offsetsOf(request, group)
-                        .exceptionally(
-                            failure -> {
-                              ApiError error = ApiError.fromThrowable(failure);
-                              return new DescribeShareGroupOffsetsResponseGroup()
-                                  .setGroupId(group.groupId())
-                                  .setErrorCode(error.error().code())
-                                  .setErrorMessage(error.message());
-                            }))
+            .map(group ->
+                offsetsOf(request, group)
+                    .exceptionally(failure -> {
+                      ApiError error = ApiError.fromThrowable(failure);
+                      return new DescribeShareGroupOffsetsResponseGroup()
+                          .setGroupId(group.groupId())
+                          .setErrorCode(error.error().code())
+                          .setErrorMessage(error.message());
+                    }))
             .toList();
     GroupResponder.whenDone(
         request,

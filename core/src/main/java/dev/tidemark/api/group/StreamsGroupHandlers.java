@@ -148,10 +148,9 @@ public final class StreamsGroupHandlers {
         described -> {
           described.stream()
               .filter(group -> group.errorCode() == Errors.NONE.code())
-              .forEach(
-                  group ->
-                      group.setAuthorizedOperations(
-                          AuthorizedOperations.group(data.includeAuthorizedOperations())));
+              .forEach(group ->
+                  group.setAuthorizedOperations(
+                      AuthorizedOperations.group(data.includeAuthorizedOperations())));
           Steps.respond(
               request,
               new StreamsGroupDescribeResponseData().setGroups(described),

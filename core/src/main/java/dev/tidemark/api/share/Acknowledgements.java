@@ -81,35 +81,33 @@ final class Acknowledgements {
           }
         };
     Join all = Join.of(1, finish);
-    batches.forEach(
-        (partition, ofPartition) -> {
-          Errors error = partition.check(image, caller);
-          results.put(
-              partition,
-              new ApiError(
-                  error != Errors.UNKNOWN_TOPIC_ID && !isValid(ofPartition)
-                      ? Errors.INVALID_REQUEST
-                      : error));
-          if (requireNonNull(results.get(partition)).isSuccess() && !ofPartition.isEmpty()) {
-            TopicIdPartition id = requireNonNull(partition.in(image));
-            results.put(
-                partition,
-                new ApiError(
-                    Errors.REQUEST_TIMED_OUT,
-                    "The share coordinator has not stored the acknowledgements yet."));
-            all.expectAnother();
-            shards.<ApiError>call(
-                shards.placement().ownerOf(id.topic(), id.partition()),
-                (owner, result) ->
-                    owner.acknowledge(
-                        member.group(), member.id(), settings, id, ofPartition, result),
-                result -> {
-                  results.put(partition, result);
-                  all.arrive();
-                },
-                request::onHandlerFailure);
-          }
-        });
+    batches.forEach((partition, ofPartition) -> {
+      Errors error = partition.check(image, caller);
+      results.put(
+          partition,
+          new ApiError(
+              error != Errors.UNKNOWN_TOPIC_ID && !isValid(ofPartition)
+                  ? Errors.INVALID_REQUEST
+                  : error));
+      if (requireNonNull(results.get(partition)).isSuccess() && !ofPartition.isEmpty()) {
+        TopicIdPartition id = requireNonNull(partition.in(image));
+        results.put(
+            partition,
+            new ApiError(
+                Errors.REQUEST_TIMED_OUT,
+                "The share coordinator has not stored the acknowledgements yet."));
+        all.expectAnother();
+        shards.<ApiError>call(
+            shards.placement().ownerOf(id.topic(), id.partition()),
+            (owner, result) ->
+                owner.acknowledge(member.group(), member.id(), settings, id, ofPartition, result),
+            result -> {
+              results.put(partition, result);
+              all.arrive();
+            },
+            request::onHandlerFailure);
+      }
+    });
     all.arrive();
     if (!finished) {
       timeout = shards.shard(shards.here()).timers().schedule(TIMEOUT_MS, finish);

@@ -88,10 +88,9 @@ public final class ShareFetchHandler {
         acks.add(
             partition,
             one.acknowledgementBatches().stream()
-                .map(
-                    batch ->
-                        new ShareAcknowledgementBatch(
-                            batch.firstOffset(), batch.lastOffset(), batch.acknowledgeTypes()))
+                .map(batch ->
+                    new ShareAcknowledgementBatch(
+                        batch.firstOffset(), batch.lastOffset(), batch.acknowledgeTypes()))
                 .toList());
       }
     }
@@ -106,12 +105,11 @@ public final class ShareFetchHandler {
           .schedule(
               Math.max(0, Math.min(data.maxWaitMs(), MAX_REJECTION_DELAY_MS)),
               () ->
-                  request.runContinuation(
-                      () ->
-                          request.respond(
-                              new ShareFetchResponseData()
-                                  .setErrorCode(Errors.SHARE_SESSION_LIMIT_REACHED.code())
-                                  .setErrorMessage(e.getMessage()))));
+                  request.runContinuation(() ->
+                      request.respond(
+                          new ShareFetchResponseData()
+                              .setErrorCode(Errors.SHARE_SESSION_LIMIT_REACHED.code())
+                              .setErrorMessage(e.getMessage()))));
       return;
     }
     Map<PartitionId, PartitionData> fetched = new LinkedHashMap<>();
@@ -128,13 +126,11 @@ public final class ShareFetchHandler {
           both::arrive);
     }
     data.forgottenTopicsData()
-        .forEach(
-            topic ->
-                topic
-                    .partitions()
-                    .forEach(
-                        index ->
-                            sessions.forget(session, new PartitionId(topic.topicId(), index))));
+        .forEach(topic ->
+            topic
+                .partitions()
+                .forEach(
+                    index -> sessions.forget(session, new PartitionId(topic.topicId(), index))));
     if (data.shareSessionEpoch() == ShareRequestMetadata.FINAL_EPOCH) {
       sessions.close(session);
       both.arrive();
@@ -218,14 +214,12 @@ public final class ShareFetchHandler {
                 true),
             Math.min(data.minBytes(), maxBytes),
             found ->
-                request.runContinuation(
-                    () -> {
-                      found.forEach(
-                          (partition, one) -> fetched.put(PartitionId.of(partition), one));
-                      ShareFetch.turnsTaken(shards.placement(), readable, found)
-                          .forEach(one -> session.moveToEnd(PartitionId.of(one)));
-                      done.run();
-                    }),
+                request.runContinuation(() -> {
+                  found.forEach((partition, one) -> fetched.put(PartitionId.of(partition), one));
+                  ShareFetch.turnsTaken(shards.placement(), readable, found)
+                      .forEach(one -> session.moveToEnd(PartitionId.of(one)));
+                  done.run();
+                }),
             request::onHandlerFailure);
     session.replaceFetch(fetch::end);
     request.whenAbandoned(fetch::end);
@@ -240,24 +234,21 @@ public final class ShareFetchHandler {
     Map<PartitionId, PartitionData> listed = new LinkedHashMap<>(fetched);
     listed.entrySet().removeIf(one -> !session.mustList(one.getKey(), one.getValue()));
     acks.results()
-        .forEach(
-            (partition, result) ->
-                listed
-                    .computeIfAbsent(
-                        partition,
-                        key -> new PartitionData().setRecords(ReceivedRequest.NO_RECORDS))
-                    .setAcknowledgeErrorCode(result.error().code())
-                    .setAcknowledgeErrorMessage(messageOf(result)));
+        .forEach((partition, result) ->
+            listed
+                .computeIfAbsent(
+                    partition, key -> new PartitionData().setRecords(ReceivedRequest.NO_RECORDS))
+                .setAcknowledgeErrorCode(result.error().code())
+                .setAcknowledgeErrorMessage(messageOf(result)));
     ShareFetchResponseData response =
         new ShareFetchResponseData()
             .setAcquisitionLockTimeoutMs(settings.apply(session.member().group()).lockDurationMs());
     Map<Uuid, ShareFetchableTopicResponse> topics = new LinkedHashMap<>();
-    listed.forEach(
-        (partition, data) ->
-            topics
-                .computeIfAbsent(partition.topicId(), id -> new ShareFetchableTopicResponse())
-                .partitions()
-                .add(data.setPartitionIndex(partition.partition())));
+    listed.forEach((partition, data) ->
+        topics
+            .computeIfAbsent(partition.topicId(), id -> new ShareFetchableTopicResponse())
+            .partitions()
+            .add(data.setPartitionIndex(partition.partition())));
     KeyedCollections.fillUnindexed(
         response.responses(), topics, ShareFetchableTopicResponse::setTopicId);
     leaders.addTo(request, response);
@@ -281,10 +272,9 @@ public final class ShareFetchHandler {
         acks.add(
             new PartitionId(topic.topicId(), one.partitionIndex()),
             one.acknowledgementBatches().stream()
-                .map(
-                    batch ->
-                        new ShareAcknowledgementBatch(
-                            batch.firstOffset(), batch.lastOffset(), batch.acknowledgeTypes()))
+                .map(batch ->
+                    new ShareAcknowledgementBatch(
+                        batch.firstOffset(), batch.lastOffset(), batch.acknowledgeTypes()))
                 .toList());
       }
     }
@@ -306,16 +296,15 @@ public final class ShareFetchHandler {
             .setAcquisitionLockTimeoutMs(settings.apply(member.group()).lockDurationMs());
     Map<Uuid, ShareAcknowledgeTopicResponse> topics = new LinkedHashMap<>();
     acks.results()
-        .forEach(
-            (partition, result) ->
-                topics
-                    .computeIfAbsent(partition.topicId(), id -> new ShareAcknowledgeTopicResponse())
-                    .partitions()
-                    .add(
-                        new ShareAcknowledgeResponseData.PartitionData()
-                            .setPartitionIndex(partition.partition())
-                            .setErrorCode(result.error().code())
-                            .setErrorMessage(messageOf(result))));
+        .forEach((partition, result) ->
+            topics
+                .computeIfAbsent(partition.topicId(), id -> new ShareAcknowledgeTopicResponse())
+                .partitions()
+                .add(
+                    new ShareAcknowledgeResponseData.PartitionData()
+                        .setPartitionIndex(partition.partition())
+                        .setErrorCode(result.error().code())
+                        .setErrorMessage(messageOf(result))));
     KeyedCollections.fillUnindexed(
         response.responses(), topics, ShareAcknowledgeTopicResponse::setTopicId);
     leaders.addTo(request, response);

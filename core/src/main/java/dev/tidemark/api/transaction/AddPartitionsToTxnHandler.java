@@ -43,12 +43,11 @@ public final class AddPartitionsToTxnHandler implements RequestHandler {
     }
     List<AddPartitionsToTxnResult> results = new ArrayList<>();
     PendingResults pending =
-        new PendingResults(
-            () ->
-                request.respond(
-                    new AddPartitionsToTxnResponseData()
-                        .setResultsByTransaction(
-                            new AddPartitionsToTxnResultCollection(results.iterator()))));
+        new PendingResults(() ->
+            request.respond(
+                new AddPartitionsToTxnResponseData()
+                    .setResultsByTransaction(
+                        new AddPartitionsToTxnResultCollection(results.iterator()))));
     for (AddPartitionsToTxnTransaction transaction : data.transactions()) {
       Consumer<AddPartitionsToTxnResult> slot = pending.nextIn(results);
       coordinator.addPartitionsInBatch(

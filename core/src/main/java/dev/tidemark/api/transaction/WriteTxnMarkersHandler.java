@@ -60,10 +60,9 @@ public final class WriteTxnMarkersHandler implements RequestHandler {
     List<TopicPartition> markers =
         data.markers().stream()
             .flatMap(marker -> marker.topics().stream())
-            .flatMap(
-                topic ->
-                    topic.partitionIndexes().stream()
-                        .map(index -> new TopicPartition(topic.name(), index)))
+            .flatMap(topic ->
+                topic.partitionIndexes().stream()
+                    .map(index -> new TopicPartition(topic.name(), index)))
             .toList();
     if (markers.size() > MAX_MARKERS) {
       request.fail(Errors.INVALID_REQUEST.exception());

@@ -197,27 +197,25 @@ public final class RegistrationDecision {
             .setLogDirs(List.copyOf(request.logDirs()));
     request
         .listeners()
-        .forEach(
-            listener ->
-                record
-                    .endPoints()
-                    .add(
-                        new RegisterBrokerRecord.BrokerEndpoint()
-                            .setName(listener.name())
-                            .setHost(listener.host())
-                            .setPort(listener.port())
-                            .setSecurityProtocol(listener.securityProtocol())));
+        .forEach(listener ->
+            record
+                .endPoints()
+                .add(
+                    new RegisterBrokerRecord.BrokerEndpoint()
+                        .setName(listener.name())
+                        .setHost(listener.host())
+                        .setPort(listener.port())
+                        .setSecurityProtocol(listener.securityProtocol())));
     request
         .features()
-        .forEach(
-            feature ->
-                record
-                    .features()
-                    .add(
-                        new RegisterBrokerRecord.BrokerFeature()
-                            .setName(feature.name())
-                            .setMinSupportedVersion(feature.minSupportedVersion())
-                            .setMaxSupportedVersion(feature.maxSupportedVersion())));
+        .forEach(feature ->
+            record
+                .features()
+                .add(
+                    new RegisterBrokerRecord.BrokerFeature()
+                        .setName(feature.name())
+                        .setMinSupportedVersion(feature.minSupportedVersion())
+                        .setMaxSupportedVersion(feature.maxSupportedVersion())));
     return record;
   }
 
@@ -242,15 +240,14 @@ public final class RegistrationDecision {
                   .setSecurityProtocol(listener.securityProtocol()));
     }
     ClusterFeatures.supported()
-        .forEach(
-            (name, range) ->
-                request
-                    .features()
-                    .add(
-                        new BrokerRegistrationRequestData.Feature()
-                            .setName(name)
-                            .setMinSupportedVersion(range.min())
-                            .setMaxSupportedVersion(range.max())));
+        .forEach((name, range) ->
+            request
+                .features()
+                .add(
+                    new BrokerRegistrationRequestData.Feature()
+                        .setName(name)
+                        .setMinSupportedVersion(range.min())
+                        .setMaxSupportedVersion(range.max())));
     return request;
   }
 }

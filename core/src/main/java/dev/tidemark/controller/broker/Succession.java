@@ -126,10 +126,9 @@ public final class Succession {
       BrokerRegistration existing, BrokerRegistrationRequestData request) {
     Node own = InterBrokerListener.of(existing, "");
     return (own == null ? existing.nodes().stream() : Stream.of(own))
-        .allMatch(
-            at ->
-                request.listeners().stream()
-                    .anyMatch(one -> one.host().equals(at.host()) && one.port() == at.port()));
+        .allMatch(at ->
+            request.listeners().stream()
+                .anyMatch(one -> one.host().equals(at.host()) && one.port() == at.port()));
   }
 
   /** A broker reports one of these only if the registered incarnation used its directories last. */

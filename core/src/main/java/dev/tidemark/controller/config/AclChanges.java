@@ -159,10 +159,8 @@ public final class AclChanges {
     }
     return new Decision<>(
         deleted.stream()
-            .map(
-                id ->
-                    new ApiMessageAndVersion(
-                        new RemoveAccessControlEntryRecord().setId(id), (short) 0))
+            .map(id ->
+                new ApiMessageAndVersion(new RemoveAccessControlEntryRecord().setId(id), (short) 0))
             .toList(),
         response);
   }

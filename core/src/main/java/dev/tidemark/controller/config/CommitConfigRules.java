@@ -130,28 +130,26 @@ public final class CommitConfigRules {
   /** A reassignment may complete or be cancelled, so use the smaller of the two replica counts. */
   private static int fewestReplicas(TopicImage topic) {
     return topic.partitions().values().stream()
-        .mapToInt(
-            state ->
-                state.replicas.length
-                    - Math.max(state.addingReplicas.length, state.removingReplicas.length))
+        .mapToInt(state ->
+            state.replicas.length
+                - Math.max(state.addingReplicas.length, state.removingReplicas.length))
         .min()
         .orElse(0);
   }
 
   private static void requireFullIsrs(TopicImage topic) {
     new TreeMap<>(topic.partitions())
-        .forEach(
-            (index, state) -> {
-              if (!state.hasLeader() || state.isr.length < state.replicas.length) {
-                throw invalid(
-                    "Switching to quorum commit needs a leader and a full ISR, but %s-%d has the ISR %s of %s: retry when all replicas are in sync."
-                        .formatted(
-                            topic.name(),
-                            index,
-                            Replicas.toList(state.isr),
-                            Replicas.toList(state.replicas)));
-              }
-            });
+        .forEach((index, state) -> {
+          if (!state.hasLeader() || state.isr.length < state.replicas.length) {
+            throw invalid(
+                "Switching to quorum commit needs a leader and a full ISR, but %s-%d has the ISR %s of %s: retry when all replicas are in sync."
+                    .formatted(
+                        topic.name(),
+                        index,
+                        Replicas.toList(state.isr),
+                        Replicas.toList(state.replicas)));
+          }
+        });
   }
 
   /**

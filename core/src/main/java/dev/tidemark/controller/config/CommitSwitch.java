@@ -6,6 +6,7 @@ import dev.tidemark.controller.election.PartitionChange;
 import dev.tidemark.controller.election.PartitionKey;
 import dev.tidemark.metadata.CommitConfig;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
@@ -58,7 +59,7 @@ public final class CommitSwitch {
         MetadataDraft draft = context.draft(ConfigEffects.after(image, records));
         startEpochs(image, draft, topic.name());
         records.addAll(draft.records());
-        return records;
+        return Collections.unmodifiableList(records);
       }
     }
     return List.of();

@@ -42,17 +42,16 @@ public final class QuotaAlteration {
     }
     List<ApiMessageAndVersion> records = new ArrayList<>();
     AlterClientQuotasResponseData response = new AlterClientQuotasResponseData();
-    byEntity.forEach(
-        (entity, entries) -> {
-          AlterClientQuotasResponseData.EntryData result = resultFor(entity);
-          response.entries().add(result);
-          try {
-            require(entries.size() == 1, "The entity appears more than once in the request");
-            records.addAll(changes(image, entity, entries.get(0).ops()));
-          } catch (RejectedException e) {
-            result.setErrorCode(e.error().code()).setErrorMessage(e.message());
-          }
-        });
+    byEntity.forEach((entity, entries) -> {
+      AlterClientQuotasResponseData.EntryData result = resultFor(entity);
+      response.entries().add(result);
+      try {
+        require(entries.size() == 1, "The entity appears more than once in the request");
+        records.addAll(changes(image, entity, entries.get(0).ops()));
+      } catch (RejectedException e) {
+        result.setErrorCode(e.error().code()).setErrorMessage(e.message());
+      }
+    });
     if (records.size() > MAX_RECORDS) {
       throw new RejectedException(
           Errors.POLICY_VIOLATION, "A request can change at most " + MAX_RECORDS + " quotas");
@@ -64,14 +63,13 @@ public final class QuotaAlteration {
     var result = new AlterClientQuotasResponseData.EntryData().setErrorMessage(null);
     entity
         .entries()
-        .forEach(
-            (type, name) ->
-                result
-                    .entity()
-                    .add(
-                        new AlterClientQuotasResponseData.EntityData()
-                            .setEntityType(type)
-                            .setEntityName(name)));
+        .forEach((type, name) ->
+            result
+                .entity()
+                .add(
+                    new AlterClientQuotasResponseData.EntityData()
+                        .setEntityType(type)
+                        .setEntityName(name)));
     return result;
   }
 
@@ -80,13 +78,12 @@ public final class QuotaAlteration {
     require(!entity.entries().isEmpty(), "A quota needs a user, a client-id or both");
     entity
         .entries()
-        .forEach(
-            (type, name) -> {
-              require(
-                  type.equals(USER) || type.equals(CLIENT_ID),
-                  "Only quotas by user and client-id are supported; max.connections.per.ip limits an address");
-              require(name == null || !name.isEmpty(), "The " + type + " must not be empty");
-            });
+        .forEach((type, name) -> {
+          require(
+              type.equals(USER) || type.equals(CLIENT_ID),
+              "Only quotas by user and client-id are supported; max.connections.per.ip limits an address");
+          require(name == null || !name.isEmpty(), "The " + type + " must not be empty");
+        });
     Map<String, Double> current =
         image.clientQuotas().entities().getOrDefault(entity, ClientQuotaImage.EMPTY).quotas();
     Set<String> keys = new HashSet<>();

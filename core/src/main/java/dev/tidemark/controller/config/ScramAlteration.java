@@ -40,8 +40,7 @@ public final class ScramAlteration {
   private void add(String user, Supplier<ApiMessageAndVersion> change) {
     AlterUserScramCredentialsResult result =
         results.computeIfAbsent(
-            user,
-            unused -> new AlterUserScramCredentialsResult().setUser(user).setErrorMessage(null));
+            user, _ -> new AlterUserScramCredentialsResult().setUser(user).setErrorMessage(null));
     if (result.errorCode() != Errors.NONE.code()) {
       return;
     }

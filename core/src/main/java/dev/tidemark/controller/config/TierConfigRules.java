@@ -9,6 +9,7 @@ import dev.tidemark.metadata.RejectedException;
 import dev.tidemark.metadata.RemoteKeys;
 import dev.tidemark.metadata.TierMarks;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.TopicConfig;
@@ -71,10 +72,9 @@ public final class TierConfigRules {
     }
     List<ApiMessageAndVersion> records = new ArrayList<>();
     TierMarks.of(image, topic.id())
-        .forEach(
-            (partition, mark) ->
-                records.add(TierMarks.record(topic.id(), partition, mark.restartedAt(-1).next())));
-    return records;
+        .forEach((partition, mark) ->
+            records.add(TierMarks.record(topic.id(), partition, mark.restartedAt(-1).next())));
+    return Collections.unmodifiableList(records);
   }
 
   private void checkEnabling(String topic) {

@@ -125,9 +125,8 @@ public final class LogComparison {
     ReplicaReport own = report(replica);
     return reports.keySet().stream()
         .filter(other -> !isOffline(other))
-        .anyMatch(
-            other ->
-                report(other).commonEndOffset(own) < own.logEndOffset() && covers(other, replica));
+        .anyMatch(other ->
+            report(other).commonEndOffset(own) < own.logEndOffset() && covers(other, replica));
   }
 
   private boolean isLiveBranch(int replica, ReplicaReport rival, long divergingOffset) {

@@ -185,17 +185,15 @@ public final class MetadataDraft {
   public List<ApiMessageAndVersion> records() {
     List<ApiMessageAndVersion> all = new ArrayList<>(records);
     short version = version().partitionChangeRecordVersion();
-    changes.forEach(
-        (key, change) -> {
-          Optional<PartitionChangeRecord> record = change.record(key);
-          int added = change.leaderEpoch() - existing(key).leaderEpoch;
-          record.ifPresent(
-              one ->
-                  all.add(
-                      added == (change.startsEpoch() ? 1 : 0)
-                          ? new ApiMessageAndVersion(one, version)
-                          : withLeaderEpoch(key, one, change.leaderEpoch())));
-        });
+    changes.forEach((key, change) -> {
+      Optional<PartitionChangeRecord> record = change.record(key);
+      int added = change.leaderEpoch() - existing(key).leaderEpoch;
+      record.ifPresent(one ->
+          all.add(
+              added == (change.startsEpoch() ? 1 : 0)
+                  ? new ApiMessageAndVersion(one, version)
+                  : withLeaderEpoch(key, one, change.leaderEpoch())));
+    });
     return all;
   }
 

@@ -42,12 +42,11 @@ public final class PartitionDeltas {
     for (TopicDelta topic : delta.topicsDelta().changedTopics().values()) {
       topic
           .partitionChanges()
-          .forEach(
-              (index, after) ->
-                  visitor.visit(
-                      new PartitionKey(topic.id(), index),
-                      delta.topicsDelta().image().getPartition(topic.id(), index),
-                      after));
+          .forEach((index, after) ->
+              visitor.visit(
+                  new PartitionKey(topic.id(), index),
+                  delta.topicsDelta().image().getPartition(topic.id(), index),
+                  after));
     }
   }
 }

@@ -96,11 +96,10 @@ public final class BrokerClocks {
     long lowestMs = readings.values().stream().mapToLong(one -> one.offsetMs).min().orElseThrow();
     long[] offsets =
         counted.stream()
-            .mapToLong(
-                one ->
-                    one.confirmedOffsetMs == NONE
-                        ? lowestMs
-                        : Math.min(one.offsetMs, one.confirmedOffsetMs))
+            .mapToLong(one ->
+                one.confirmedOffsetMs == NONE
+                    ? lowestMs
+                    : Math.min(one.offsetMs, one.confirmedOffsetMs))
             .sorted()
             .toArray();
     return offsets[(offsets.length - 1) / 2];

@@ -239,12 +239,10 @@ public final class DecisionLoop {
     } else if (waiting.size() < MAX_WAITING
         && waitingByBroker.getOrDefault(brokerId, 0) < MAX_WAITING_PER_BROKER) {
       waitingByBroker.merge(brokerId, 1, Integer::sum);
-      waiting.add(
-          () -> {
-            waitingByBroker.computeIfPresent(
-                brokerId, (id, count) -> count == 1 ? null : count - 1);
-            decideNow(decider, reply);
-          });
+      waiting.add(() -> {
+        waitingByBroker.computeIfPresent(brokerId, (id, count) -> count == 1 ? null : count - 1);
+        decideNow(decider, reply);
+      });
     } else {
       reply.fail(
           new ThrottlingQuotaExceededException(

@@ -74,10 +74,9 @@ final class SharedBatch implements Reply<Boolean> {
     return decision.next() == null
         && (kind != AdminOperation.Kind.CONFIGS
             || decision.records().stream()
-                .allMatch(
-                    record ->
-                        record.message() instanceof ConfigRecord config
-                            && !config.name().startsWith("tidemark.")));
+                .allMatch(record ->
+                    record.message() instanceof ConfigRecord config
+                        && !config.name().startsWith("tidemark.")));
   }
 
   boolean isFull() {

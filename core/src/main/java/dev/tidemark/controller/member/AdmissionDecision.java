@@ -86,11 +86,10 @@ final class AdmissionDecision {
           nodes
               .find(request.replaces())
               .or(() -> atOwnAddress)
-              .orElseThrow(
-                  () ->
-                      rejected(
-                          "the cluster has no node '%s' to replace; 'tidemark broker list' and 'tidemark quorum' list its nodes"
-                              .formatted(request.replaces())));
+              .orElseThrow(() ->
+                  rejected(
+                      "the cluster has no node '%s' to replace; 'tidemark broker list' and 'tidemark quorum' list its nodes"
+                          .formatted(request.replaces())));
       if (node.id() >= 0 && node.id() != id) {
         throw rejected(
             "node.id is %d, but the node to replace is %d; remove node.id"
@@ -164,13 +163,12 @@ final class AdmissionDecision {
     for (TopicImage topic : image.topics().topicsById().values()) {
       topic
           .partitions()
-          .forEach(
-              (index, partition) -> {
-                if (hasOnlyCopyOn(id, partition)
-                    && !request.keptDirectories().contains(partition.directory(id))) {
-                  names.add(topic.name() + "-" + index);
-                }
-              });
+          .forEach((index, partition) -> {
+            if (hasOnlyCopyOn(id, partition)
+                && !request.keptDirectories().contains(partition.directory(id))) {
+              names.add(topic.name() + "-" + index);
+            }
+          });
     }
     return names;
   }

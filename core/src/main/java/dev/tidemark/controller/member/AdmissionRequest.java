@@ -32,14 +32,13 @@ public record AdmissionRequest(
             .setIncarnationId(node.directoryId())
             .setLogDirs(keptDirectories);
     node.addressesByRole()
-        .forEach(
-            (role, address) ->
-                data.listeners()
-                    .add(
-                        new BrokerRegistrationRequestData.Listener()
-                            .setName(role)
-                            .setHost(address.host())
-                            .setPort(address.port())));
+        .forEach((role, address) ->
+            data.listeners()
+                .add(
+                    new BrokerRegistrationRequestData.Listener()
+                        .setName(role)
+                        .setHost(address.host())
+                        .setPort(address.port())));
     byte[] text = replaces.getBytes(StandardCharsets.UTF_8);
     PrivateField.ADMISSION.put(
         data,

@@ -75,15 +75,14 @@ public record Member(
   ApiMessageAndVersion toRecord() {
     var record = new RegisterControllerRecord().setControllerId(id).setIncarnationId(directoryId);
     addressesByRole()
-        .forEach(
-            (role, address) ->
-                record
-                    .endPoints()
-                    .add(
-                        new RegisterControllerRecord.ControllerEndpoint()
-                            .setName(role)
-                            .setHost(address.host())
-                            .setPort(address.port())));
+        .forEach((role, address) ->
+            record
+                .endPoints()
+                .add(
+                    new RegisterControllerRecord.ControllerEndpoint()
+                        .setName(role)
+                        .setHost(address.host())
+                        .setPort(address.port())));
     if (isSpare) {
       record
           .features()

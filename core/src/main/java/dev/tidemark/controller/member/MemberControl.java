@@ -78,14 +78,12 @@ public final class MemberControl {
         progress ->
             progress.ifPresentOrElse(
                 quorum ->
-                    control.execute(
-                        () ->
-                            loop.decideForBroker(
-                                AdmissionRequest.NO_ID,
-                                image ->
-                                    new AdmissionDecision(image, quorum, request)
-                                        .decide(properties),
-                                reply)),
+                    control.execute(() ->
+                        loop.decideForBroker(
+                            AdmissionRequest.NO_ID,
+                            image ->
+                                new AdmissionDecision(image, quorum, request).decide(properties),
+                            reply)),
                 () -> reply.fail(DecisionLoop.notActive())));
   }
 
@@ -135,11 +133,10 @@ public final class MemberControl {
     MetadataImage image = loop.image();
     probes.callOnly(
         Member.allIn(image).values().stream()
-            .filter(
-                member ->
-                    !votes(member, quorum)
-                        && (member.brokerAddress() == null
-                            || image.cluster().broker(member.id()) != null))
+            .filter(member ->
+                !votes(member, quorum)
+                    && (member.brokerAddress() == null
+                        || image.cluster().broker(member.id()) != null))
             .flatMap(member -> Stream.ofNullable(member.controllerAddress()))
             .toList());
     long nowMs = control.clock().monotonicMs();
@@ -154,21 +151,20 @@ public final class MemberControl {
     survey
         .rule(image, quorum, HealingConfig.of(image, properties), probes::isReachable, nowMs)
         .next()
-        .ifPresent(
-            change -> {
-              nextChangeMs = nowMs + CHANGE_TIMEOUT_MS;
-              survey.onChange(change, quorum.voters().size());
-              LOG.info(
-                  "{} voter {}, because {}",
-                  change.adds() ? "Adding" : "Removing",
-                  change.id(),
-                  change.reason());
-              if (change.adds()) {
-                add(requireNonNull(Member.allIn(image).get(change.id())));
-              } else {
-                remove(change.id(), quorum);
-              }
-            });
+        .ifPresent(change -> {
+          nextChangeMs = nowMs + CHANGE_TIMEOUT_MS;
+          survey.onChange(change, quorum.voters().size());
+          LOG.info(
+              "{} voter {}, because {}",
+              change.adds() ? "Adding" : "Removing",
+              change.id(),
+              change.reason());
+          if (change.adds()) {
+            add(requireNonNull(Member.allIn(image).get(change.id())));
+          } else {
+            remove(change.id(), quorum);
+          }
+        });
   }
 
   private void checkAgain() {

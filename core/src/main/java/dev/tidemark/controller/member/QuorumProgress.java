@@ -59,32 +59,30 @@ record QuorumProgress(
         .flatMap(topic -> topic.partitions().stream())
         .filter(partition -> partition.errorCode() == Errors.NONE.code())
         .findFirst()
-        .map(
-            partition -> {
-              // The leader reports its own clock as its last fetch.
-              long nowMs =
-                  partition.currentVoters().stream()
-                      .mapToLong(ReplicaState::lastFetchTimestamp)
-                      .max()
-                      .orElse(0);
-              return new QuorumProgress(
-                  partition.leaderId(),
-                  replicas(partition.currentVoters(), nowMs),
-                  replicas(partition.observers(), nowMs),
-                  addresses);
-            });
+        .map(partition -> {
+          // The leader reports its own clock as its last fetch.
+          long nowMs =
+              partition.currentVoters().stream()
+                  .mapToLong(ReplicaState::lastFetchTimestamp)
+                  .max()
+                  .orElse(0);
+          return new QuorumProgress(
+              partition.leaderId(),
+              replicas(partition.currentVoters(), nowMs),
+              replicas(partition.observers(), nowMs),
+              addresses);
+        });
   }
 
   private static List<Replica> replicas(List<ReplicaState> states, long nowMs) {
     long sinceMs = Math.max(0, nowMs - MAX_LAG_MS);
     return states.stream()
-        .map(
-            one ->
-                new Replica(
-                    one.replicaId(),
-                    one.replicaDirectoryId(),
-                    one.lastFetchTimestamp() >= sinceMs,
-                    one.lastCaughtUpTimestamp() >= sinceMs))
+        .map(one ->
+            new Replica(
+                one.replicaId(),
+                one.replicaDirectoryId(),
+                one.lastFetchTimestamp() >= sinceMs,
+                one.lastCaughtUpTimestamp() >= sinceMs))
         .sorted(Comparator.comparingInt(Replica::id))
         .toList();
   }

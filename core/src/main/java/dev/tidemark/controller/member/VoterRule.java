@@ -78,41 +78,37 @@ record VoterRule(List<Voter> voters, List<Spare> spares) {
       return Optional.empty();
     }
     return bestSpare()
-        .filter(
-            first -> {
-              VoterRule halfway = with(first);
-              return halfway
-                  .bestSpare()
-                  .filter(
-                      second ->
-                          hasRackWithMajority()
-                              || voters.size() == 1
-                              || !halfway.with(second).hasRackWithMajority())
-                  .isPresent();
-            })
+        .filter(first -> {
+          VoterRule halfway = with(first);
+          return halfway
+              .bestSpare()
+              .filter(second ->
+                  hasRackWithMajority()
+                      || voters.size() == 1
+                      || !halfway.with(second).hasRackWithMajority())
+              .isPresent();
+        })
         .map(first -> new Change(true, first.id(), "two more nodes can vote"));
   }
 
   private Optional<Change> spreadOverRacks() {
     return bestSpare()
         .filter(spare -> !spare.rack().isEmpty() && caughtUp() == voters.size())
-        .flatMap(
-            spare ->
-                remove(
-                    voter ->
-                        voter.origin() != Origin.OPERATOR
-                            && 2 * votersIn(voter.rack()) > voters.size()
-                            && votersIn(voter.rack()) > votersIn(spare.rack()) + 1,
-                    "its rack has a majority of the voters"));
+        .flatMap(spare ->
+            remove(
+                voter ->
+                    voter.origin() != Origin.OPERATOR
+                        && 2 * votersIn(voter.rack()) > voters.size()
+                        && votersIn(voter.rack()) > votersIn(spare.rack()) + 1,
+                "its rack has a majority of the voters"));
   }
 
   /** Removes the last matching voter without which a majority is caught up. */
   private Optional<Change> remove(Predicate<Voter> matches, String reason) {
     return voters.stream()
         .filter(matches)
-        .filter(
-            voter ->
-                2 * (caughtUp() - (voter.health() == Health.CAUGHT_UP ? 1 : 0)) > voters.size() - 1)
+        .filter(voter ->
+            2 * (caughtUp() - (voter.health() == Health.CAUGHT_UP ? 1 : 0)) > voters.size() - 1)
         .max(Comparator.comparingInt(Voter::id))
         .map(voter -> new Change(false, voter.id(), reason));
   }

@@ -44,13 +44,12 @@ final class VoterSurvey {
     Map<Integer, Member> members = Member.allIn(image);
     return new VoterRule(
         quorum.voters().stream()
-            .map(
-                voter ->
-                    new VoterRule.Voter(
-                        voter.id(),
-                        rack(image, voter.id()),
-                        health(voter, deadBeforeMs),
-                        origin(voter.id(), members)))
+            .map(voter ->
+                new VoterRule.Voter(
+                    voter.id(),
+                    rack(image, voter.id()),
+                    health(voter, deadBeforeMs),
+                    origin(voter.id(), members)))
             .toList(),
         members.values().stream()
             .filter(member -> isReady(member, image, quorum) && isReachable.test(member))

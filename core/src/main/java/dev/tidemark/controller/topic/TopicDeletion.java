@@ -37,11 +37,10 @@ public final class TopicDeletion {
     RequestedKeys.checkUnnamed(
         requested.stream()
             .filter(state -> !state.topicId().equals(Uuid.ZERO_UUID))
-            .filter(
-                state ->
-                    !enabled
-                        || state.name() != null
-                        || image.topics().getTopic(state.topicId()) == null)
+            .filter(state ->
+                !enabled
+                    || state.name() != null
+                    || image.topics().getTopic(state.topicId()) == null)
             .count());
     List<ApiMessageAndVersion> records = new ArrayList<>();
     DeleteTopicsResponseData response = new DeleteTopicsResponseData();

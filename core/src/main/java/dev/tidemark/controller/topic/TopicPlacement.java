@@ -170,10 +170,9 @@ public final class TopicPlacement {
     @Override
     public Iterator<UsableBroker> usableBrokers() {
       return brokers.stream()
-          .map(
-              broker ->
-                  new UsableBroker(
-                      broker.id(), broker.rack(), broker.fenced() || broker.inControlledShutdown()))
+          .map(broker ->
+              new UsableBroker(
+                  broker.id(), broker.rack(), broker.fenced() || broker.inControlledShutdown()))
           .iterator();
     }
 

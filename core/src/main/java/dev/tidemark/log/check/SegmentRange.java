@@ -6,6 +6,7 @@ import dev.tidemark.log.segment.SegmentEnd;
 import dev.tidemark.log.segment.SegmentMarkers;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
@@ -48,7 +49,7 @@ public record SegmentRange(long baseOffset, long endOffset, long bytes) {
       }
       baseOffset = next;
     }
-    return lost;
+    return Collections.unmodifiableList(lost);
   }
 
   /** The base offsets of the segments among a directory's files. */

@@ -74,7 +74,7 @@ final class OffsetMap {
   private int find(ByteBuffer key) {
     digest.update(key.duplicate());
     try {
-      int unused = digest.digest(hash, 0, hash.length);
+      int _ = digest.digest(hash, 0, hash.length);
     } catch (java.security.DigestException e) {
       throw new AssertionError(e); // the array is long enough
     }

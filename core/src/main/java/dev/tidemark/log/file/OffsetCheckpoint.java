@@ -57,14 +57,13 @@ public final class OffsetCheckpoint {
       throws IOException {
     StringBuilder text = new StringBuilder(16 + 32 * offsets.size());
     text.append(VERSION).append('\n').append(offsets.size()).append('\n');
-    offsets.forEach(
-        (partition, offset) ->
-            text.append(partition.topic())
-                .append(' ')
-                .append(partition.partition())
-                .append(' ')
-                .append((long) offset)
-                .append('\n'));
+    offsets.forEach((partition, offset) ->
+        text.append(partition.topic())
+            .append(' ')
+            .append(partition.partition())
+            .append(' ')
+            .append((long) offset)
+            .append('\n'));
     dir.writeAtomically(name, text.toString().getBytes(StandardCharsets.UTF_8));
   }
 }

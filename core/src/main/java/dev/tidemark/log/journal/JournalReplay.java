@@ -162,7 +162,7 @@ public final class JournalReplay {
   private void restoreOne(LogId id) throws IOException {
     try {
       // The journal may be written meanwhile, so what looks like damage may not be.
-      String unused = readAll(id::equals);
+      String _ = readAll(id::equals);
       IOException failure = finish(false).get(id);
       if (failure != null) {
         throw failure;
@@ -293,13 +293,12 @@ public final class JournalReplay {
   }
 
   private void forEachPartition(PartitionStep step) {
-    logs.forEach(
-        (id, log) -> {
-          Directory partition = log.partition;
-          if (partition != null) {
-            attempt(log, () -> step.run(id, log, partition));
-          }
-        });
+    logs.forEach((id, log) -> {
+      Directory partition = log.partition;
+      if (partition != null) {
+        attempt(log, () -> step.run(id, log, partition));
+      }
+    });
   }
 
   /** Takes all logs through each step together, so that the file system can share its commits. */
@@ -310,18 +309,16 @@ public final class JournalReplay {
       forEachPartition(JournalReplay::checkForLostMark);
     }
     // Any other mark may belong to a newer topic of this name, whose entries are not synced yet.
-    forEachPartition(
-        (id, log, partition) ->
-            endMarks(partition, log.targets.keySet().stream().map(MarkFiles::fileName).toList()));
+    forEachPartition((id, log, partition) ->
+        endMarks(partition, log.targets.keySet().stream().map(MarkFiles::fileName).toList()));
     // Even without a change, or a power loss could bring back a mark or segment that is gone now.
     forEachPartition((id, log, partition) -> partition.sync());
     Map<LogId, IOException> failed = new LinkedHashMap<>();
-    logs.forEach(
-        (id, log) -> {
-          if (log.failure != null) {
-            failed.put(id, log.failure);
-          }
-        });
+    logs.forEach((id, log) -> {
+      if (log.failure != null) {
+        failed.put(id, log.failure);
+      }
+    });
     return failed;
   }
 
@@ -341,9 +338,8 @@ public final class JournalReplay {
 
   private Map<LogId, Long> syncedEndOffsets() {
     Map<LogId, Long> ends = new LinkedHashMap<>();
-    forEachPartition(
-        (id, log, partition) ->
-            log.open.forEach(target -> ends.merge(id, target.endOffset(), Math::min)));
+    forEachPartition((id, log, partition) ->
+        log.open.forEach(target -> ends.merge(id, target.endOffset(), Math::min)));
     return ends;
   }
 

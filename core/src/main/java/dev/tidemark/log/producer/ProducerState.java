@@ -204,6 +204,7 @@ public final class ProducerState {
     return "The batch of producer " + batch.producerId() + " for " + log;
   }
 
+  @SuppressWarnings("ReferenceEquality") // the shared empty maps
   private ProducerWindow window(long producerId) {
     if (producers == NO_PRODUCERS) {
       producers = new HashMap<>(2);
@@ -211,6 +212,7 @@ public final class ProducerState {
     return producers.computeIfAbsent(producerId, ProducerWindow::new);
   }
 
+  @SuppressWarnings("ReferenceEquality") // the shared empty maps
   private void addOpenTransaction(ProducerWindow window) {
     if (open == NO_TRANSACTIONS) {
       open = new TreeMap<>();
@@ -229,6 +231,7 @@ public final class ProducerState {
   }
 
   /** Applies a marker. Returns the transaction if the marker aborts one. */
+  @SuppressWarnings("ReferenceEquality") // the shared empty maps
   public @Nullable AbortedTxn applyMarker(BatchHeader batch, EndMarker marker) {
     ProducerWindow window = window(batch.producerId());
     long firstOffset = window.txnFirstOffset();
@@ -287,9 +290,8 @@ public final class ProducerState {
     }
     producers
         .values()
-        .removeIf(
-            window ->
-                window.txnFirstOffset() < 0 && nowMs - window.lastTimestampMs() >= expirationMs);
+        .removeIf(window ->
+            window.txnFirstOffset() < 0 && nowMs - window.lastTimestampMs() >= expirationMs);
     int expired = before - producers.size();
     if (expired > 0) {
       generation = null;
@@ -420,6 +422,7 @@ public final class ProducerState {
   }
 
   /** Adds a producer from a snapshot. */
+  @SuppressWarnings("ReferenceEquality") // the shared empty maps
   public void restore(ProducerWindow window) {
     if (producers == NO_PRODUCERS) {
       producers = new HashMap<>(2);

@@ -50,7 +50,7 @@ public final class TxnIndex {
   /** Call before a change to a log's index; see {@link TxnIndexChecksum#markGrowing}. */
   public void markGrowing() throws IOException {
     if (!growing) {
-      TxnIndexSums unused = sums(); // loading them needs the final checksum
+      TxnIndexSums _ = sums(); // loading them needs the final checksum
       TxnIndexChecksum.markGrowing(dir, segment.baseOffset());
       growing = true;
     }

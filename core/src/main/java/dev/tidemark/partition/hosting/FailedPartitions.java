@@ -291,14 +291,13 @@ public final class FailedPartitions {
   }
 
   private List<PartitionLog> takeAllOffline(String reason) {
-    partitions.forEachReplica(
-        replica -> {
-          LogId id = replica.log().id();
-          ReplicaSlot slot = partitions.slots().of(id);
-          if (logDir.holds(id) && !isFailedHere(slot)) {
-            slot.transitionToReadOnly(withdraw(id));
-          }
-        });
+    partitions.forEachReplica(replica -> {
+      LogId id = replica.log().id();
+      ReplicaSlot slot = partitions.slots().of(id);
+      if (logDir.holds(id) && !isFailedHere(slot)) {
+        slot.transitionToReadOnly(withdraw(id));
+      }
+    });
     List<PartitionLog> open = new ArrayList<>();
     for (ReplicaSlot slot : List.copyOf(failed())) {
       if (slot.state().isHosted()) {

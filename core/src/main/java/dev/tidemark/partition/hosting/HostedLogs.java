@@ -292,14 +292,13 @@ public final class HostedLogs implements MetadataListener {
   /** The status of each log directory, for admin requests. */
   public List<LogDirStatus> logDirStatuses() {
     return logDirs.all().stream()
-        .map(
-            logDir ->
-                new LogDirStatus(
-                    logDir.directory(),
-                    !failedIn(logDir).isLogDirFailed(),
-                    logDir::holds,
-                    failedIn(logDir).work(),
-                    logDir.copySpace().waiting()))
+        .map(logDir ->
+            new LogDirStatus(
+                logDir.directory(),
+                !failedIn(logDir).isLogDirFailed(),
+                logDir::holds,
+                failedIn(logDir).work(),
+                logDir.copySpace().waiting()))
         .toList();
   }
 
@@ -352,21 +351,20 @@ public final class HostedLogs implements MetadataListener {
     replication
         .losses()
         .persistIn(first.directory(), partitions.share(), failedIn(first).work().shared());
-    startup.openAll(
-        () -> {
-          if (stopped) {
-            return;
-          }
-          open = true;
-          updates.catchUp(image, view.image());
-          corrections.maybeSend();
-          for (LogDirectory logDir : logDirs.all()) {
-            logDir.retainCheckpointEntries(id -> !partitions.owns(id) || partitions.isOffline(id));
-          }
-          newLogs.createPending();
-          damaged.repair();
-          done.accept(assigned.size());
-        });
+    startup.openAll(() -> {
+      if (stopped) {
+        return;
+      }
+      open = true;
+      updates.catchUp(image, view.image());
+      corrections.maybeSend();
+      for (LogDirectory logDir : logDirs.all()) {
+        logDir.retainCheckpointEntries(id -> !partitions.owns(id) || partitions.isOffline(id));
+      }
+      newLogs.createPending();
+      damaged.repair();
+      done.accept(assigned.size());
+    });
   }
 
   /**
@@ -458,13 +456,12 @@ public final class HostedLogs implements MetadataListener {
     }
 
     private void later(PartitionLog log, Consumer<FailedPartitions> then) {
-      shard.execute(
-          () -> {
-            LogDirectory logDir = logDirs.logDirOf(log.id());
-            if (partitions.replicaOf(log) != null && logDir != null) {
-              then.accept(failedIn(logDir));
-            }
-          });
+      shard.execute(() -> {
+        LogDirectory logDir = logDirs.logDirOf(log.id());
+        if (partitions.replicaOf(log) != null && logDir != null) {
+          then.accept(failedIn(logDir));
+        }
+      });
     }
   }
 

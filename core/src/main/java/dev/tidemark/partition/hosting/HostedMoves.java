@@ -77,7 +77,7 @@ final class HostedMoves implements LogDirMoves.Port {
       return;
     }
     log.updateConfig(logConfig(log.id().topic()));
-    HostedReplica unused = logs.serve(log, knownHighWatermark);
+    HostedReplica _ = logs.serve(log, knownHighWatermark);
   }
 
   @Override

@@ -59,7 +59,7 @@ final class HostedRepair implements FailedPartitions.Port {
   public void serve(PartitionLog log) {
     log.updateConfig(logs.logConfig(log.id().topic()));
     LogDirectory logDir = logs.logDirOf(log.id());
-    HostedReplica unused =
+    HostedReplica _ =
         logs.serve(log, logDir == null ? 0 : logDir.checkpointedHighWatermark(log.id()));
   }
 

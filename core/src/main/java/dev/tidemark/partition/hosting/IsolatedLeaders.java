@@ -64,12 +64,11 @@ public final class IsolatedLeaders {
     long nowMs = shard.clock().monotonicMs();
     Map<LogId, Long> isolated = new HashMap<>();
     Map<LogId, WithdrawalRequest> resigning = new LinkedHashMap<>();
-    partitions.forEachLeader(
-        leader -> {
-          if (!leader.isStopped() && leader.isUnderMinIsr()) {
-            check(leader, nowMs, isolated, resigning);
-          }
-        });
+    partitions.forEachLeader(leader -> {
+      if (!leader.isStopped() && leader.isUnderMinIsr()) {
+        check(leader, nowMs, isolated, resigning);
+      }
+    });
     isolatedSinceMs = isolated;
     if (!resigning.isEmpty()) {
       LOG.warn(
@@ -94,11 +93,10 @@ public final class IsolatedLeaders {
     long silentSinceMs = shard.replicaClock().monotonicMs() - timeoutMs / 2;
     List<Integer> unreachable =
         Arrays.stream(state.replicas)
-            .filter(
-                broker ->
-                    broker != state.leader
-                        && isUnfenced(broker)
-                        && leader.lastFetchMs(broker) < silentSinceMs)
+            .filter(broker ->
+                broker != state.leader
+                    && isUnfenced(broker)
+                    && leader.lastFetchMs(broker) < silentSinceMs)
             .boxed()
             .toList();
     if (unreachable.size() >= configs.of(view.image(), id.topic()).minInsyncReplicas()
@@ -112,11 +110,8 @@ public final class IsolatedLeaders {
         // the network partition, so they would otherwise be elected first and be just as stuck.
         List<Integer> peers =
             Arrays.stream(state.replicas)
-                .filter(
-                    broker ->
-                        broker != state.leader
-                            && isUnfenced(broker)
-                            && !unreachable.contains(broker))
+                .filter(broker ->
+                    broker != state.leader && isUnfenced(broker) && !unreachable.contains(broker))
                 .boxed()
                 .toList();
         resigning.put(id, new WithdrawalRequest(state.leaderEpoch, false, peers));

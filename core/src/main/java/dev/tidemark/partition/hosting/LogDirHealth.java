@@ -169,12 +169,11 @@ final class LogDirHealth {
               LogDirProbe.run(logDir.directory(), logDir.directoryId());
               return logDir;
             },
-            Reply.whenDone(
-                failure -> {
-                  if (!started.isAborted() && !isStopped()) {
-                    onProbed(started, failure);
-                  }
-                }));
+            Reply.whenDone(failure -> {
+              if (!started.isAborted() && !isStopped()) {
+                onProbed(started, failure);
+              }
+            }));
   }
 
   private void onProbed(Attempt current, @Nullable Throwable failure) {

@@ -97,11 +97,10 @@ final class NewLogs {
       more = partitions.createNextPending();
     }
     if (more) {
-      shard.execute(
-          () -> {
-            isSliceQueued = false;
-            createPending();
-          });
+      shard.execute(() -> {
+        isSliceQueued = false;
+        createPending();
+      });
       isSliceQueued = true;
     } else {
       notifyIfIdle();
@@ -198,15 +197,14 @@ final class NewLogs {
               holder.setAsideLeftover(id);
               return id;
             },
-            Reply.whenDone(
-                failure -> {
-                  if (failure != null && port.isOpen() && port.isAssigned(id)) {
-                    port.wentOffline(id, new IOException(failure.getMessage(), failure));
-                  } else {
-                    free(slot);
-                  }
-                  createPending();
-                }));
+            Reply.whenDone(failure -> {
+              if (failure != null && port.isOpen() && port.isAssigned(id)) {
+                port.wentOffline(id, new IOException(failure.getMessage(), failure));
+              } else {
+                free(slot);
+              }
+              createPending();
+            }));
   }
 
   /**

@@ -124,14 +124,13 @@ final class ReplicaDeletion {
     boolean isCommitting = !manifest.isCommitted();
     if (isCommitting) { // the rename waits for that sync, and the shard does not
       holderOf(slot)
-          .forEach(
-              logDir ->
-                  logs.failedIn(logDir)
-                      .work()
-                      .run(
-                          PartitionReplica.SYNCS,
-                          manifest::awaitCommit,
-                          Reply.whenDone(failure -> {})));
+          .forEach(logDir ->
+              logs.failedIn(logDir)
+                  .work()
+                  .run(
+                      PartitionReplica.SYNCS,
+                      manifest::awaitCommit,
+                      Reply.whenDone(failure -> {})));
     }
     try {
       log.close(false);

@@ -111,7 +111,7 @@ public final class ReplicaRoles {
     LogId id = replica.log().id();
     PartitionRegistration state = state(id);
     int minIsr = topicConfigs.of(view.image(), id.topic()).minInsyncReplicas();
-    PartitionReplica unused = replica.apply(state == null ? GONE : committed(id, state), minIsr);
+    PartitionReplica _ = replica.apply(state == null ? GONE : committed(id, state), minIsr);
   }
 
   CommitConfig commitConfig(LogId id) {

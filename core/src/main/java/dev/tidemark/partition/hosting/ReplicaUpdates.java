@@ -79,9 +79,8 @@ final class ReplicaUpdates {
 
   private void applyTopic(MetadataImage image, TopicDelta topic) {
     new TreeMap<>(topic.partitionChanges())
-        .forEach(
-            (index, partition) ->
-                applyPartition(image, new LogId(topic.name(), index, topic.id()), partition));
+        .forEach((index, partition) ->
+            applyPartition(image, new LogId(topic.name(), index, topic.id()), partition));
   }
 
   /**
@@ -103,9 +102,8 @@ final class ReplicaUpdates {
     deletion.deleteLostTails(deleted);
     for (TopicImage topic : new TreeMap<>(current.topics().topicsByName()).values()) {
       new TreeMap<>(topic.partitions())
-          .forEach(
-              (index, state) ->
-                  applyPartition(current, new LogId(topic.name(), index, topic.id()), state));
+          .forEach((index, state) ->
+              applyPartition(current, new LogId(topic.name(), index, topic.id()), state));
     }
     partitions.forEachReplica(replica -> applyConfigs(current, replica));
   }

@@ -197,12 +197,11 @@ final class ReplicaWithdrawals {
   private void send() {
     timer = null;
     Map<LogId, WithdrawalRequest> due = new LinkedHashMap<>();
-    pending.forEach(
-        (id, withdrawal) -> {
-          if (due.size() < MAX_PER_REQUEST && isDue(id, withdrawal)) {
-            due.put(id, new WithdrawalRequest(withdrawal.fetchedEpoch, mayBeIntact(id), List.of()));
-          }
-        });
+    pending.forEach((id, withdrawal) -> {
+      if (due.size() < MAX_PER_REQUEST && isDue(id, withdrawal)) {
+        due.put(id, new WithdrawalRequest(withdrawal.fetchedEpoch, mayBeIntact(id), List.of()));
+      }
+    });
     if (!due.isEmpty()) {
       inFlight = true;
       changedInFlight = false;

@@ -116,7 +116,7 @@ final class StartupLogs {
         return;
       }
       LogDirectory logDir = logDirs.containing(log);
-      HostedReplica unused = logs.serve(log, logDir.checkpointedHighWatermark(assigned.id()));
+      HostedReplica _ = logs.serve(log, logDir.checkpointedHighWatermark(assigned.id()));
       return;
     }
     logs.wentOffline(

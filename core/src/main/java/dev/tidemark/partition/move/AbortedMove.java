@@ -93,11 +93,10 @@ final class AbortedMove {
               copy.abandon();
               return copy;
             },
-            Reply.onFailure(
-                failure ->
-                    LOG.debug(
-                        "Failed to delete the copy of an aborted move; it stays until the next startup: {}",
-                        failure.getMessage())));
+            Reply.onFailure(failure ->
+                LOG.debug(
+                    "Failed to delete the copy of an aborted move; it stays until the next startup: {}",
+                    failure.getMessage())));
   }
 
   /** Closes the copy without deleting its files. */
@@ -110,9 +109,8 @@ final class AbortedMove {
               copy.close();
               return copy;
             },
-            Reply.onFailure(
-                failure ->
-                    LOG.debug(
-                        "Failed to close the copy of an aborted move: {}", failure.getMessage())));
+            Reply.onFailure(failure ->
+                LOG.debug(
+                    "Failed to close the copy of an aborted move: {}", failure.getMessage())));
   }
 }

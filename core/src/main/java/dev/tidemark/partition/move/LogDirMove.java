@@ -188,16 +188,15 @@ final class LogDirMove {
           futureLog.startOver(attempt);
           return futureLog;
         },
-        Reply.whenDone(
-            failure -> {
-              if (!attempt.isStartCurrent()) {
-                startOver(futureLog);
-              } else if (failure != null) {
-                fail(failure);
-              } else {
-                continueCopy(futureLog, attempt);
-              }
-            }));
+        Reply.whenDone(failure -> {
+          if (!attempt.isStartCurrent()) {
+            startOver(futureLog);
+          } else if (failure != null) {
+            fail(failure);
+          } else {
+            continueCopy(futureLog, attempt);
+          }
+        }));
   }
 
   /**
@@ -388,18 +387,17 @@ final class LogDirMove {
           futureLog.promote();
           return futureLog;
         },
-        Reply.whenDone(
-            failure -> {
-              if (futureLog.isPromoted()) {
-                from.removed(id);
-                to.added(id);
-              }
-              if (failure == null) {
-                leaveOldLogDir(source);
-              } else {
-                interrupted(futureLog.isPromoted() ? to : from, failure);
-              }
-            }));
+        Reply.whenDone(failure -> {
+          if (futureLog.isPromoted()) {
+            from.removed(id);
+            to.added(id);
+          }
+          if (failure == null) {
+            leaveOldLogDir(source);
+          } else {
+            interrupted(futureLog.isPromoted() ? to : from, failure);
+          }
+        }));
   }
 
   /**

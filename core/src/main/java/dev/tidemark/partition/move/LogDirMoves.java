@@ -165,11 +165,10 @@ public final class LogDirMoves implements LogDirMoveAccess {
                   logDir.directory().delete(name);
                   return name;
                 },
-                Reply.onFailure(
-                    failure ->
-                        LOG.warn(
-                            "Failed to delete the copy of an earlier move; it stays until the next startup: {}",
-                            failure.getMessage())));
+                Reply.onFailure(failure ->
+                    LOG.warn(
+                        "Failed to delete the copy of an earlier move; it stays until the next startup: {}",
+                        failure.getMessage())));
       }
     }
   }

@@ -153,16 +153,15 @@ final class ConsumerReads {
             () -> new FetchAttempt(partitions, fetch, selector, staleness),
             onFailure);
     Consumer<FetchAttempt> respond = attempt -> done.accept(attempt.complete(fetch));
-    steps.read(
-        first -> {
-          if (suffices(first, fetch)) {
-            respond.accept(first);
-          } else {
-            DelayedFetch delayed = awaitMore(first, fetch, () -> steps.read(respond));
-            steps.whenCancelled(delayed::cancel);
-            delayed.catchUp();
-          }
-        });
+    steps.read(first -> {
+      if (suffices(first, fetch)) {
+        respond.accept(first);
+      } else {
+        DelayedFetch delayed = awaitMore(first, fetch, () -> steps.read(respond));
+        steps.whenCancelled(delayed::cancel);
+        delayed.catchUp();
+      }
+    });
     return steps::cancel;
   }
 

@@ -113,17 +113,14 @@ public final class PartitionRouter {
       byOwner.computeIfAbsent(owner, key -> new ArrayList<>()).add(one);
     }
     var caller = shards.shard(shards.here());
-    byOwner.forEach(
-        (owner, owned) ->
-            Failures.contain(
-                () ->
-                    shards.run(
-                        owner, partitions -> partitions.appendFor(connectionId, owned, caller)),
-                // The request holds its buffer until every batch has a result.
-                e ->
-                    owned.forEach(
-                        one ->
-                            one.listener().onResult(RemoteAppends.failed(one.batch(), e), false))));
+    byOwner.forEach((owner, owned) ->
+        Failures.contain(
+            () ->
+                shards.run(owner, partitions -> partitions.appendFor(connectionId, owned, caller)),
+            // The request holds its buffer until every batch has a result.
+            e ->
+                owned.forEach(
+                    one -> one.listener().onResult(RemoteAppends.failed(one.batch(), e), false))));
   }
 
   /**
@@ -262,7 +259,7 @@ public final class PartitionRouter {
       Consumer<ListOffsetsPartitionResponse> done,
       Consumer<RuntimeException> onFailure) {
     shards.requireCurrent();
-    Runnable unused =
+    Runnable _ =
         shards.await(
             ownerOf(query.topic(), query.partition().partitionIndex()),
             (owner, result, failed) -> owner.listOffset(query, result, failed),

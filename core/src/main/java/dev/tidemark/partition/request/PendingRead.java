@@ -125,7 +125,7 @@ final class PendingRead implements ReadWait.Attempt {
     if (replica instanceof PartitionFollower) {
       // Requests a read point, which delivers the leader's high watermark sooner than the next
       // Fetch response would.
-      boolean unused = gate.admits(arrival, 0, false);
+      boolean _ = gate.admits(arrival, 0, false);
       return null;
     }
     // A different topic id needs a confirmation round: with stale metadata, this replica could

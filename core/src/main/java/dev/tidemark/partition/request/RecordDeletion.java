@@ -102,11 +102,10 @@ final class RecordDeletion {
     leaders
         .get(0)
         .cutHold()
-        .whenRemovalsResume(
-            () -> {
-              limit.cancel();
-              first.arrive();
-            });
+        .whenRemovalsResume(() -> {
+          limit.cancel();
+          first.arrive();
+        });
   }
 
   private void prove(List<PartitionLeader> leaders, Set<PartitionLeader> unproven, Runnable done) {

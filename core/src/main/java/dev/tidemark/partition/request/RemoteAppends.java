@@ -104,11 +104,10 @@ final class RemoteAppends {
       public void onResult(PartitionProduceResponse result, boolean awaitsAck) {
         long workedNs =
             draining ? clock.monotonicNs() - startedNs : 0; // 0 if validated in the background
-        outbox.add(
-            () -> {
-              append.listener().onRemoteWork(workedNs);
-              append.listener().onResult(result, awaitsAck);
-            });
+        outbox.add(() -> {
+          append.listener().onRemoteWork(workedNs);
+          append.listener().onResult(result, awaitsAck);
+        });
         awaitsResult = false;
         if (!draining) {
           drain();

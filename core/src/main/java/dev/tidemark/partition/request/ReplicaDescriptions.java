@@ -23,14 +23,13 @@ final class ReplicaDescriptions {
 
   List<ReplicaSize> sizes(Predicate<LogId> wanted) {
     List<ReplicaSize> sizes = new ArrayList<>();
-    partitions.forEach(
-        replica -> {
-          PartitionLog log = replica.log();
-          if (wanted.test(log.id())) {
-            long lag = Math.max(0, replica.highWatermark() - log.logEndOffset());
-            sizes.add(new ReplicaSize(log.id(), log.sizeInBytes(), log.files().closedBytes(), lag));
-          }
-        });
+    partitions.forEach(replica -> {
+      PartitionLog log = replica.log();
+      if (wanted.test(log.id())) {
+        long lag = Math.max(0, replica.highWatermark() - log.logEndOffset());
+        sizes.add(new ReplicaSize(log.id(), log.sizeInBytes(), log.files().closedBytes(), lag));
+      }
+    });
     return sizes;
   }
 

@@ -64,15 +64,14 @@ final class SteppedRead {
   }
 
   private void scheduleStep(FetchAttempt attempt, Consumer<FetchAttempt> done) {
-    shard.execute(
-        () ->
-            Failures.contain(
-                () -> {
-                  if (!cancelled) {
-                    step(attempt, done);
-                  }
-                },
-                this::fail));
+    shard.execute(() ->
+        Failures.contain(
+            () -> {
+              if (!cancelled) {
+                step(attempt, done);
+              }
+            },
+            this::fail));
   }
 
   private void step(FetchAttempt attempt, Consumer<FetchAttempt> done) {
@@ -92,7 +91,7 @@ final class SteppedRead {
           }
           return null;
         };
-    var unused =
+    var _ =
         new PrefetchedRead(
                 shard.background(), () -> plan.apply(some, attempt.bytesLeft()), read, this::fail)
             .start();

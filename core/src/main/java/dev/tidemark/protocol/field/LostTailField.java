@@ -49,7 +49,7 @@ public final class LostTailField {
 
     /** Parses a response frame without its length prefix. Returns null if it lacks the field. */
     public @Nullable Result parseResult(ByteBuffer frame) {
-      ResponseHeader unused = ResponseHeader.parse(frame, api.responseHeaderVersion(version));
+      ResponseHeader _ = ResponseHeader.parse(frame, api.responseHeaderVersion(version));
       return resultIn(
           AbstractResponse.parseResponse(api, new ByteBufferAccessor(frame), version).data());
     }

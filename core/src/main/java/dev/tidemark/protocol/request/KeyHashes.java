@@ -95,7 +95,7 @@ final class KeyHashes {
     }
     if (sizing == Sizing.RESERVED) {
       maxSteps = MAX_RESERVED_STEPS;
-      var unused = fill(array, hashes, hashes.length, KeyedCollections.slotsFor(hashes.length));
+      var _ = fill(array, hashes, hashes.length, KeyedCollections.slotsFor(hashes.length));
       return;
     }
     earnedSteps = Math.min(MAX_STEPS, earnedSteps + STEPS_PER_KEY * hashes.length);

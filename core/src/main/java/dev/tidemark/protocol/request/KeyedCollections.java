@@ -34,12 +34,11 @@ public final class KeyedCollections {
   public static <E extends ImplicitLinkedHashCollection.Element> void fillUnindexed(
       ImplicitLinkedHashCollection<E> collection, Map<Uuid, E> entries, BiConsumer<E, Uuid> setId) {
     collection.clear(entries.size() + 1);
-    entries.forEach(
-        (id, entry) -> {
-          setId.accept(entry, new Uuid(0, collection.size()));
-          collection.mustAdd(entry);
-          setId.accept(entry, id);
-        });
+    entries.forEach((id, entry) -> {
+      setId.accept(entry, new Uuid(0, collection.size()));
+      collection.mustAdd(entry);
+      setId.accept(entry, id);
+    });
   }
 
   /**

@@ -88,7 +88,7 @@ public final class LargeRequests {
     if (frame.remaining() > RequestSlices.MAX_ENTRIES
         && ApiKeys.hasId(frame.getShort(frame.position()))
         && !isSupported(frame)) {
-      var unused = afterHeader(frame.duplicate());
+      var _ = afterHeader(frame.duplicate());
     }
   }
 
@@ -113,7 +113,7 @@ public final class LargeRequests {
    */
   public static ReceivedRequest read(ByteBuffer frame) {
     int sizeInBytes = frame.remaining();
-    var unused =
+    var _ =
         Failures.tryGet(
             () -> afterHeader(frame.duplicate()),
             e -> {

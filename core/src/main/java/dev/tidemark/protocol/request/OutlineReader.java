@@ -48,6 +48,7 @@ final class OutlineReader {
    * Reads the outline of a struct, whose children are the entries of its last array. Recurses for
    * up to {@code depth} levels.
    */
+  @SuppressWarnings("ReferenceEquality") // Kafka's primitive types are singletons
   Outline read(Schema schema, int depth) {
     BoundField[] fields = schema.fields();
     int divided = depth == 0 ? -1 : lastArray(fields);
@@ -118,7 +119,7 @@ final class OutlineReader {
   }
 
   void skip(Type type) {
-    Object unused = skip(type, null);
+    Object _ = skip(type, null);
   }
 
   private @Nullable Object skip(Type type, @Nullable Object outer) {

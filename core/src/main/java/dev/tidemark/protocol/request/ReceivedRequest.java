@@ -128,7 +128,7 @@ public record ReceivedRequest(
         () -> {
           LargeRequests.checkHeader(frame);
           RequestHeader header = RequestHeader.parse(frame);
-          String unused = RequestText.encodable(header.clientId());
+          String _ = RequestText.encodable(header.clientId());
           return header;
         },
         e -> {

@@ -191,7 +191,7 @@ final class RegexCost {
 
   private double readClass() {
     double size = 1;
-    boolean unused = skip("^");
+    boolean _ = skip("^");
     do { // a ] that comes first is a literal
       if (regex.startsWith("\\p", at) || regex.startsWith("\\P", at)) {
         at++;

@@ -79,6 +79,7 @@ final class RepeatedKeys {
    * Returns the hash of the struct's key: its first field, or its first two if the first is a
    * resource type.
    */
+  @SuppressWarnings("ReferenceEquality") // Kafka's primitive types are singletons
   private @Nullable Integer skipStruct(Schema schema) {
     BoundField[] all = schema.fields();
     int keyFields = all.length > 1 && all[0].def.type == Type.INT8 ? 2 : 1;
@@ -93,6 +94,7 @@ final class RepeatedKeys {
     return all.length == 0 || all[0].def.type.isArray() ? null : hash;
   }
 
+  @SuppressWarnings("ReferenceEquality") // Kafka's primitive types are singletons
   private @Nullable Object read(Type type, String name) {
     countField();
     if (type instanceof TaggedFields) {
@@ -114,7 +116,7 @@ final class RepeatedKeys {
           hashes.add(hash);
         }
       } else {
-        Object unused = read(element, name);
+        Object _ = read(element, name);
       }
     }
     boolean areIds = !hashes.isEmpty() && ((Schema) element).get(0).def.type == Type.UUID;

@@ -2,6 +2,7 @@ package dev.tidemark.protocol.request;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -116,7 +117,7 @@ public final class RequestSlices {
       }
     }
     pieces.add(run.within(struct, ownEntries, flexible));
-    return pieces;
+    return Collections.unmodifiableList(pieces);
   }
 
   /** A struct with some of its array's entries, or a run of such entries. */

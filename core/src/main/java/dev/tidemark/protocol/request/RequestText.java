@@ -48,7 +48,7 @@ public final class RequestText {
    */
   static @Nullable InvalidRequestException excess(ApiKeys api, short version, ByteBuffer body) {
     RequestText text = new RequestText();
-    long unused = text.countEntries(api.messageType.requestSchemas()[version].read(body));
+    long _ = text.countEntries(api.messageType.requestSchemas()[version].read(body));
     return text.repeatedChars <= MAX_REPEATED_CHARS
         ? null
         : new InvalidRequestException(

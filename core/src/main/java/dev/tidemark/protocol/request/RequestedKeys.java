@@ -74,46 +74,48 @@ public final class RequestedKeys {
   }
 
   private void normalizeAny(ApiMessage request) {
-    if (request instanceof MetadataRequestData data && data.topics() != null) {
-      data.setTopics(
-          topics(data.topics(), 1, MetadataRequestTopic::name, MetadataRequestTopic::topicId));
-    } else if (request instanceof DeleteTopicsRequestData data) {
-      // Keep two copies, since the controller rejects a topic that is named twice.
-      data.setTopics(topics(data.topics(), 2, DeleteTopicState::name, DeleteTopicState::topicId));
-      data.setTopicNames(topics(data.topicNames(), 2, name -> name, name -> Uuid.ZERO_UUID));
-    } else if (request instanceof DescribeTopicPartitionsRequestData data) {
-      data.setTopics(topics(data.topics(), 1, topic -> topic.name(), topic -> Uuid.ZERO_UUID));
-    } else if (request instanceof DeleteGroupsRequestData data) {
-      hashes.accept("groups_names", data.setGroupsNames(names(data.groupsNames())).groupsNames());
-    } else if (request instanceof DescribeGroupsRequestData data) {
-      data.setGroups(names(data.groups()));
-    } else if (request instanceof ConsumerGroupDescribeRequestData data) {
-      data.setGroupIds(names(data.groupIds()));
-    } else if (request instanceof ShareGroupDescribeRequestData data) {
-      data.setGroupIds(names(data.groupIds()));
-    } else if (request instanceof StreamsGroupDescribeRequestData data) {
-      data.setGroupIds(names(data.groupIds()));
-    } else if (request instanceof DescribeShareGroupOffsetsRequestData data) {
-      Set<String> seen = new HashSet<>(); // one entry can stand for all partitions of a group
-      data.groups().removeIf(one -> one.topics() == null && !seen.add(one.groupId()));
-    } else if (request instanceof DescribeTransactionsRequestData data) {
-      data.setTransactionalIds(names(data.transactionalIds()));
-    } else if (request instanceof FindCoordinatorRequestData data) {
-      data.setCoordinatorKeys(names(data.coordinatorKeys()));
-    } else if (request instanceof DescribeConfigsRequestData data) {
-      Set<String> seen = new HashSet<>();
-      data.resources().removeIf(one -> !seen.add(one.resourceType() + " " + one.resourceName()));
-    } else if (request instanceof JoinGroupRequestData data) {
-      // The coordinator would count each duplicate as a member that supports the protocol.
-      Set<String> seen = new HashSet<>();
-      var protocols =
-          new JoinGroupRequestData.JoinGroupRequestProtocolCollection(data.protocols().size() + 1);
-      data.protocols().stream()
-          .filter(one -> seen.add(one.name()))
-          .forEach(one -> protocols.add(one.duplicate()));
-      data.setProtocols(protocols);
-    } else {
-      normalizePartitions(request);
+    switch (request) {
+      case MetadataRequestData data when data.topics() != null ->
+          data.setTopics(
+              topics(data.topics(), 1, MetadataRequestTopic::name, MetadataRequestTopic::topicId));
+      case DeleteTopicsRequestData data -> {
+        // Keep two copies, since the controller rejects a topic that is named twice.
+        data.setTopics(topics(data.topics(), 2, DeleteTopicState::name, DeleteTopicState::topicId));
+        data.setTopicNames(topics(data.topicNames(), 2, name -> name, name -> Uuid.ZERO_UUID));
+      }
+      case DescribeTopicPartitionsRequestData data ->
+          data.setTopics(topics(data.topics(), 1, topic -> topic.name(), topic -> Uuid.ZERO_UUID));
+      case DeleteGroupsRequestData data ->
+          hashes.accept(
+              "groups_names", data.setGroupsNames(names(data.groupsNames())).groupsNames());
+      case DescribeGroupsRequestData data -> data.setGroups(names(data.groups()));
+      case ConsumerGroupDescribeRequestData data -> data.setGroupIds(names(data.groupIds()));
+      case ShareGroupDescribeRequestData data -> data.setGroupIds(names(data.groupIds()));
+      case StreamsGroupDescribeRequestData data -> data.setGroupIds(names(data.groupIds()));
+      case DescribeShareGroupOffsetsRequestData data -> {
+        Set<String> seen = new HashSet<>(); // one entry can stand for all partitions of a group
+        data.groups().removeIf(one -> one.topics() == null && !seen.add(one.groupId()));
+      }
+      case DescribeTransactionsRequestData data ->
+          data.setTransactionalIds(names(data.transactionalIds()));
+      case FindCoordinatorRequestData data ->
+          data.setCoordinatorKeys(names(data.coordinatorKeys()));
+      case DescribeConfigsRequestData data -> {
+        Set<String> seen = new HashSet<>();
+        data.resources().removeIf(one -> !seen.add(one.resourceType() + " " + one.resourceName()));
+      }
+      case JoinGroupRequestData data -> {
+        // The coordinator would count each duplicate as a member that supports the protocol.
+        Set<String> seen = new HashSet<>();
+        var protocols =
+            new JoinGroupRequestData.JoinGroupRequestProtocolCollection(
+                data.protocols().size() + 1);
+        data.protocols().stream()
+            .filter(one -> seen.add(one.name()))
+            .forEach(one -> protocols.add(one.duplicate()));
+        data.setProtocols(protocols);
+      }
+      default -> normalizePartitions(request);
     }
   }
 
@@ -219,14 +221,13 @@ public final class RequestedKeys {
     }
     hashes.accept("topics", List.copyOf(byName.keySet()));
     List<DeleteRecordsTopic> merged = new ArrayList<>();
-    byName.forEach(
-        (name, partitions) -> {
-          hashes.accept("partitions", List.copyOf(partitions.keySet()));
-          merged.add(
-              new DeleteRecordsTopic()
-                  .setName(name)
-                  .setPartitions(new ArrayList<>(partitions.values())));
-        });
+    byName.forEach((name, partitions) -> {
+      hashes.accept("partitions", List.copyOf(partitions.keySet()));
+      merged.add(
+          new DeleteRecordsTopic()
+              .setName(name)
+              .setPartitions(new ArrayList<>(partitions.values())));
+    });
     return merged;
   }
 
@@ -247,7 +248,7 @@ public final class RequestedKeys {
   }
 
   private static Set<Integer> of(Map<String, Set<Integer>> seen, String topic) {
-    return seen.computeIfAbsent(topic, unused -> new HashSet<>());
+    return seen.computeIfAbsent(topic, _ -> new HashSet<>());
   }
 
   private static <T> List<T> orEmpty(@Nullable List<T> list) {

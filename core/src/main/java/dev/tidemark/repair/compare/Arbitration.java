@@ -147,7 +147,7 @@ final class Arbitration {
               || (!isOfRecords && (vote.isCompacted() || own.isCompacted()))) {
             checkNextVoter();
           } else {
-            digest(follower, query, (unused, reply) -> countVote(voter, vote, reply.digest()));
+            digest(follower, query, (_, reply) -> countVote(voter, vote, reply.digest()));
           }
         });
   }

@@ -376,7 +376,7 @@ final class FollowerAudit {
             leader,
             operation,
             0,
-            (unused, reply) -> {
+            (_, reply) -> {
               if (reply.hasArrived()) {
                 to.setVerifiedOffset(reply.verifiedOffset());
               }

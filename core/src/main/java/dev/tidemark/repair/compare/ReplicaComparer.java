@@ -20,6 +20,7 @@ import dev.tidemark.replica.ReplicaRepairs;
 import dev.tidemark.replica.ReplicaRetention;
 import dev.tidemark.replica.isr.FollowerProof;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -157,13 +158,12 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
   private List<PartitionLog> startRound() {
     grown.clear();
     List<PartitionLog> due = new ArrayList<>();
-    partitions.visitReplicas(
-        replica -> {
-          PartitionLeader leader = replica.leader();
-          if (leader != null && checkFollowers(leader)) {
-            due.add(leader.log());
-          }
-        });
+    partitions.visitReplicas(replica -> {
+      PartitionLeader leader = replica.leader();
+      if (leader != null && checkFollowers(leader)) {
+        due.add(leader.log());
+      }
+    });
     return due;
   }
 
@@ -205,7 +205,7 @@ public final class ReplicaComparer implements ReplicaRepairs, MetadataListener {
     List<FollowerProof> followers = new ArrayList<>(leader.followerProofs());
     followers.removeIf(
         one -> !one.isComparable() || !leader.inSyncReplicas().contains(one.brokerId()));
-    return followers;
+    return Collections.unmodifiableList(followers);
   }
 
   private static boolean hasUnverifiedRecords(PartitionLeader leader, FollowerProof follower) {

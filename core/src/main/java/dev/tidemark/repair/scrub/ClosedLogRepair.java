@@ -236,20 +236,19 @@ final class ClosedLogRepair {
 
   private void fetch(long startOffset, long endOffset, Runnable retry, Consumer<RangeCheck> next) {
     CheckQuery query = new CheckQuery(id.topic(), id.partition(), startOffset, endOffset, true);
-    orEnd(
-        () ->
-            peers.check(
-                target.leader().getAsInt(),
-                query,
-                check -> {
-                  if (peers.wasUnsupported()) {
-                    end(false);
-                  } else if (check == null || !check.topicId().equals(id.topicId().toString())) {
-                    await("its leader, which cannot be read", retry);
-                  } else {
-                    next.accept(check);
-                  }
-                }));
+    orEnd(() ->
+        peers.check(
+            target.leader().getAsInt(),
+            query,
+            check -> {
+              if (peers.wasUnsupported()) {
+                end(false);
+              } else if (check == null || !check.topicId().equals(id.topicId().toString())) {
+                await("its leader, which cannot be read", retry);
+              } else {
+                next.accept(check);
+              }
+            }));
   }
 
   /** Lets the directory's other repairs run meanwhile. */
@@ -262,11 +261,10 @@ final class ClosedLogRepair {
       LOG.warn("The repair of {} waits for {}", id, reason);
     }
     long backoffMs = FIRST_BACKOFF_MS << Math.min(waits++, MAX_DOUBLINGS);
-    orEnd(
-        () ->
-            shard
-                .timers()
-                .schedule(backoffMs, () -> repairs.takeTurn(target.logDir(), () -> resume(retry))));
+    orEnd(() ->
+        shard
+            .timers()
+            .schedule(backoffMs, () -> repairs.takeTurn(target.logDir(), () -> resume(retry))));
     repairs.endTurn(target.logDir());
   }
 
@@ -309,17 +307,16 @@ final class ClosedLogRepair {
       next.run();
       return;
     }
-    orEnd(
-        () ->
-            target
-                .work()
-                .run(
-                    LocalChecks.QUEUE,
-                    () -> {
-                      segment.abandon();
-                      return segment;
-                    },
-                    Reply.whenDone(failure -> next.run())));
+    orEnd(() ->
+        target
+            .work()
+            .run(
+                LocalChecks.QUEUE,
+                () -> {
+                  segment.abandon();
+                  return segment;
+                },
+                Reply.whenDone(failure -> next.run())));
   }
 
   private void end(boolean mayOpen) {

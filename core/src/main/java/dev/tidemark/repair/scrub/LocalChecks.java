@@ -69,15 +69,14 @@ final class LocalChecks {
                   LOG.warn("Could not check {}: {}", log.id(), failure.toString());
                   callback.accept(null);
                 })
-            .via(
-                report -> {
-                  if (isHosted(log) && log.scrubbing().isCurrent(scan)) {
-                    report.run();
-                    log.scrubbing().repairIndex(scan);
-                  } else {
-                    check(query, attempt + 1, callback);
-                  }
-                }));
+            .via(report -> {
+              if (isHosted(log) && log.scrubbing().isCurrent(scan)) {
+                report.run();
+                log.scrubbing().repairIndex(scan);
+              } else {
+                check(query, attempt + 1, callback);
+              }
+            }));
   }
 
   /** Whether the log is still the partition's current log, and the shard's logs are open. */

@@ -82,10 +82,8 @@ public final class Scrubber {
   public List<DamagedRange> damage() {
     known.removeIf(this::isObsolete);
     return known.all().stream()
-        .map(
-            one ->
-                new DamagedRange(
-                    one.id().topic(), one.id().partition(), one.damage(), one.attempts()))
+        .map(one ->
+            new DamagedRange(one.id().topic(), one.id().partition(), one.damage(), one.attempts()))
         .toList();
   }
 
@@ -122,11 +120,10 @@ public final class Scrubber {
     long intactTo = damage == null ? scanned.check().nextOffset() : damage.startOffset();
     // Clears only the known ranges that start within the intact part of this scan. A scan that
     // starts inside a known range may have skipped its damaged bytes.
-    known.removeIf(
-        one ->
-            one.id().equals(id)
-                && one.damage().startOffset() >= startOffset
-                && one.damage().startOffset() < intactTo);
+    known.removeIf(one ->
+        one.id().equals(id)
+            && one.damage().startOffset() >= startOffset
+            && one.damage().startOffset() < intactTo);
     if (damage == null || known.attempts(id, damage) >= 0 || !known.put(id, damage, 0)) {
       return false;
     }
@@ -162,12 +159,11 @@ public final class Scrubber {
 
   private void startPass() {
     List<Range> all = new ArrayList<>();
-    partitions.visitReplicas(
-        replica -> {
-          if (replica.log().sizeInBytes() > 0) {
-            all.add(new Range(replica.log().id(), 0, replica.log().logEndOffset()));
-          }
-        });
+    partitions.visitReplicas(replica -> {
+      if (replica.log().sizeInBytes() > 0) {
+        all.add(new Range(replica.log().id(), 0, replica.log().logEndOffset()));
+      }
+    });
     // Progress is not stored, so a broker that restarts often must not always start with the same
     // partition.
     Collections.rotate(all, Math.floorMod(shard.clock().wallMs(), Math.max(1, all.size())));

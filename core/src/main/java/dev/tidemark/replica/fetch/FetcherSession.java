@@ -156,12 +156,11 @@ final class FetcherSession {
 
   private Map<Uuid, ForgottenTopic> forgotten() {
     Map<Uuid, ForgottenTopic> topics = new LinkedHashMap<>();
-    removed.forEach(
-        (key, id) ->
-            topics
-                .computeIfAbsent(key.topicId(), topicId -> new ForgottenTopic().setTopicId(topicId))
-                .partitions()
-                .add(key.partition()));
+    removed.forEach((key, id) ->
+        topics
+            .computeIfAbsent(key.topicId(), topicId -> new ForgottenTopic().setTopicId(topicId))
+            .partitions()
+            .add(key.partition()));
     return topics;
   }
 

@@ -13,6 +13,7 @@ import dev.tidemark.replica.ReplicaFetchResponse;
 import dev.tidemark.replica.isr.FollowerFetch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
@@ -120,7 +121,7 @@ final class ReplicaFetchFields {
     while (field.remaining() >= EPOCH_BYTES) {
       epochs.add(new EpochStart(field.getInt(), field.getLong()));
     }
-    return epochs;
+    return Collections.unmodifiableList(epochs);
   }
 
   static @Nullable PurgeNotice purgeNoticeIn(PartitionData data) {

@@ -51,13 +51,12 @@ final class Disowning {
               }
               return logDirs;
             },
-            Reply.whenDone(
-                failure -> {
-                  restored.clear();
-                  if (failure != null) {
-                    LOG.warn("Failed to remove the marker of a restore: {}", failure.getMessage());
-                  }
-                }));
+            Reply.whenDone(failure -> {
+              restored.clear();
+              if (failure != null) {
+                LOG.warn("Failed to remove the marker of a restore: {}", failure.getMessage());
+              }
+            }));
   }
 
   private void proceedLater() {

@@ -103,7 +103,7 @@ final class ObjectWriter {
             digest));
     // The store has checked the digest. This shows that the object can be read, and is whole.
     try {
-      Footer unused = Footer.read(store, plan.log, object);
+      Footer _ = Footer.read(store, plan.log, object);
     } catch (BadObjectException e) {
       throw new IOException("The store does not return what was written. " + e.getMessage(), e);
     }

@@ -112,11 +112,10 @@ final class Ownership {
                       found ->
                           onRead(new Proof(location, token), offer != null, found.orElse(null)),
                       failure -> {})
-                  .via(
-                      callback -> {
-                        isChecking = false;
-                        callback.run();
-                      }));
+                  .via(callback -> {
+                    isChecking = false;
+                    callback.run();
+                  }));
       isChecking = true;
     }
   }

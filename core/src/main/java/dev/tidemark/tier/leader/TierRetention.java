@@ -86,11 +86,8 @@ final class TierRetention {
       ReplicaRetention.expireBelow(leader, to);
       ReplicaRetention.apply(leader, false);
       if (!mark.cooled(from, to, newestMs).equals(mark)) {
-        change(
-            current ->
-                current.generation() == mark.generation()
-                    ? current.cooled(from, to, newestMs)
-                    : null);
+        change(current ->
+            current.generation() == mark.generation() ? current.cooled(from, to, newestMs) : null);
       }
     }
   }
@@ -159,7 +156,7 @@ final class TierRetention {
     } catch (HistoryException e) {
       if (e.isPending() && !awaitsCatalog) {
         awaitsCatalog = true;
-        Runnable unused = e.whenWorthRetrying(this::onCatalog);
+        Runnable _ = e.whenWorthRetrying(this::onCatalog);
       }
       return false;
     }

@@ -152,13 +152,12 @@ public final class TierUpkeep implements Tiers.Upkeep, MetadataListener {
     image
         .configs()
         .resourceData()
-        .forEach(
-            (resource, configs) -> {
-              if (TierConfigRules.isEnabledIn(configs.data())
-                  && resource.type() == ConfigResource.Type.TOPIC) {
-                names.add(resource.name());
-              }
-            });
+        .forEach((resource, configs) -> {
+          if (TierConfigRules.isEnabledIn(configs.data())
+              && resource.type() == ConfigResource.Type.TOPIC) {
+            names.add(resource.name());
+          }
+        });
     for (Uuid id : TierMarks.topics(image)) {
       TopicImage topic = image.topics().getTopic(id);
       if (topic != null) {

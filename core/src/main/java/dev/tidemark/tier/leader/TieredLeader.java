@@ -90,11 +90,10 @@ final class TieredLeader {
                 Adoption.of(
                     log.id(), mark, RemoteObject.list(store, log.id()), localStart, localEpoch),
             Reply.<Adoption>of(adoption -> onListed(mark, proof, adoption), failure -> {})
-                .via(
-                    callback -> {
-                      isAdopting = false;
-                      callback.run();
-                    }));
+                .via(callback -> {
+                  isAdopting = false;
+                  callback.run();
+                }));
     isAdopting = true;
     return true;
   }

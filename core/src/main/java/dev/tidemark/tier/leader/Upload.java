@@ -81,22 +81,21 @@ final class Upload {
   }
 
   private void step() {
-    guard(
-        () -> {
-          try {
-            if (leader.isStopped()) {
-              finish(null, null);
-            } else if (addPart()) {
-              context.shard().execute(this::start);
-            } else {
-              write();
-            }
-          } catch (LogOffsetOutOfRangeException e) {
-            finish(null, null); // retention has overtaken the upload
-          } catch (IOException e) {
-            onDamage(String.valueOf(e.getMessage()), nextOffset);
-          }
-        });
+    guard(() -> {
+      try {
+        if (leader.isStopped()) {
+          finish(null, null);
+        } else if (addPart()) {
+          context.shard().execute(this::start);
+        } else {
+          write();
+        }
+      } catch (LogOffsetOutOfRangeException e) {
+        finish(null, null); // retention has overtaken the upload
+      } catch (IOException e) {
+        onDamage(String.valueOf(e.getMessage()), nextOffset);
+      }
+    });
   }
 
   /** Returns whether another part may follow. */

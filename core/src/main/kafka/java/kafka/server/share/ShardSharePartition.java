@@ -116,7 +116,7 @@ public final class ShardSharePartition {
             () -> true,
             ports.deadLetters);
     batches = (NavigableMap<Long, InFlightBatch>) invoke(BATCHES);
-    Void unused = partition.maybeInitialize().getNow(null);
+    Void _ = partition.maybeInitialize().getNow(null);
   }
 
   /** Loads the classes, which takes too long for a shard. */
@@ -188,7 +188,7 @@ public final class ShardSharePartition {
       moveGapTo(gapStart());
     }
     if (partition.canMoveStartOffset()) {
-      Object unused = invoke(ADVANCE);
+      Object _ = invoke(ADVANCE);
     }
   }
 
@@ -206,7 +206,7 @@ public final class ShardSharePartition {
       uncovered = batch.lastOffset() + 1;
     }
     if (uncovered != gapStart()) {
-      Object unused = invoke(MOVE_GAP, uncovered);
+      Object _ = invoke(MOVE_GAP, uncovered);
     }
   }
 
@@ -229,7 +229,7 @@ public final class ShardSharePartition {
     if (gapStart() >= 0 && gapStart() >= fromOffset && gapStart() < toOffsetExclusive) {
       moveGapTo(toOffsetExclusive);
     }
-    Object unused = invoke(ARCHIVE_MISSING, fromOffset, toOffsetExclusive);
+    Object _ = invoke(ARCHIVE_MISSING, fromOffset, toOffsetExclusive);
     long start = firstUnfinishedBelow(toOffsetExclusive);
     if (fromOffset <= startOffset() && start > startOffset()) {
       moveStartTo(start);
@@ -333,11 +333,11 @@ public final class ShardSharePartition {
 
   /** Releases all records that a member has locked. */
   public void release(String memberId) {
-    var unused = partition.releaseAcquiredRecords(memberId); // a failed write closes the partition
+    var _ = partition.releaseAcquiredRecords(memberId); // a failed write closes the partition
   }
 
   /** Stores the start offset and the number of finished records behind it. */
   public void storeProgress() {
-    var unused = partition.writeShareGroupState(List.of()); // a failed write closes the partition
+    var _ = partition.writeShareGroupState(List.of()); // a failed write closes the partition
   }
 }

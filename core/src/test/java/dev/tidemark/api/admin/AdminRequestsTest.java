@@ -157,11 +157,8 @@ class AdminRequestsTest {
         DescribeTopicPartitionsResponseData answer = page(limit, cursor);
         answer
             .topics()
-            .forEach(
-                topic ->
-                    topic
-                        .partitions()
-                        .forEach(p -> seen.add(topic.name() + "-" + p.partitionIndex())));
+            .forEach(topic ->
+                topic.partitions().forEach(p -> seen.add(topic.name() + "-" + p.partitionIndex())));
         var next = answer.nextCursor();
         cursor =
             next == null

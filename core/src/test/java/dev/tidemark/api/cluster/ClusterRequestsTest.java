@@ -115,11 +115,8 @@ class ClusterRequestsTest {
       List<Errors> errors = new ArrayList<>();
       elect(type, asked)
           .replicaElectionResults()
-          .forEach(
-              topic ->
-                  topic
-                      .partitionResult()
-                      .forEach(one -> errors.add(Errors.forCode(one.errorCode()))));
+          .forEach(topic ->
+              topic.partitionResult().forEach(one -> errors.add(Errors.forCode(one.errorCode()))));
       assertThat(errors)
           .containsExactly(
               Errors.ELECTION_NOT_NEEDED,
@@ -157,12 +154,11 @@ class ClusterRequestsTest {
     assertThat(partition.leaderId()).isEqualTo(1);
     assertThat(partition.currentVoters())
         .singleElement()
-        .satisfies(
-            voter -> {
-              assertThat(voter.replicaId()).isEqualTo(1);
-              assertThat(voter.logEndOffset()).isEqualTo(partition.highWatermark()).isPositive();
-              assertThat(voter.lastCaughtUpTimestamp()).isEqualTo(node.clock().wallMs());
-            });
+        .satisfies(voter -> {
+          assertThat(voter.replicaId()).isEqualTo(1);
+          assertThat(voter.logEndOffset()).isEqualTo(partition.highWatermark()).isPositive();
+          assertThat(voter.lastCaughtUpTimestamp()).isEqualTo(node.clock().wallMs());
+        });
     assertThat(answer.nodes().find(1)).isNotNull();
     assertThat(quorum("t", 0).topics().get(0).partitions().get(0).errorCode())
         .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());

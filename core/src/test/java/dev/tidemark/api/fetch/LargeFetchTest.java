@@ -115,7 +115,7 @@ class LargeFetchTest {
         more = runEvents(events);
 
         if (fetch.hasResponse()) {
-          var unused = fetch.response(); // reading it releases the records
+          var _ = fetch.response(); // reading it releases the records
         }
         fetch.abandon();
         runEvents(Integer.MAX_VALUE);

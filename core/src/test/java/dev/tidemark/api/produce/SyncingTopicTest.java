@@ -61,7 +61,7 @@ class SyncingTopicTest {
       disk = new VirtualDisk(1);
       start();
       client().create(TOPIC, "flush.messages", "1");
-      SimExchange unused = sendUnsynced();
+      SimExchange _ = sendUnsynced();
       broker = broker.killedAndStarted();
       assertThat(client().latest(TOPIC)).isEqualTo(1);
       broker = broker.afterPowerLoss(powerLoss);

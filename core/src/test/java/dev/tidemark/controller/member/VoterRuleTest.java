@@ -21,28 +21,28 @@ class VoterRuleTest {
       delimiter = '|',
       textBlock =
           """
-      1              | 2           | ''
-      1              | 2 3 4       | +2 +3
-      1              | 2 3 4 5 6 7 | +2 +3 +4 +5
-      1 2*           | ''          | -2
-      1 2            | ''          | ''
-      1 2            | 4           | +4
-      1 2 3?         | 4           | ''
-      1 2 3?         | 3           | -3 +3
-      1 2 3 4? 5?    | 4 5         | -5 +5 -4 +4
-      1 2 3!         | ''          | ''
-      1 2 3!         | 4           | -3 +4
-      1 2 3 4!       | ''          | -4
-      1 2 3 4 5!     | ''          | ''
-      1 2 3 4! 5!    | 6 7         | ''
-      1a             | 2a 3b 4c    | +3 +4
-      1              | 2a 3a       | +2 +3
-      1a 2b 3c       | 4a 5a       | ''
-      1a 2b 3c       | 4a 5a 6b    | +4 +6
-      1a 2a 3b       | 4c          | -2 +4
-      1a 2a 3b       | 4b          | ''
-      1a= 2a= 3b=    | 4c          | ''
-      """)
+          1              | 2           | ''
+          1              | 2 3 4       | +2 +3
+          1              | 2 3 4 5 6 7 | +2 +3 +4 +5
+          1 2*           | ''          | -2
+          1 2            | ''          | ''
+          1 2            | 4           | +4
+          1 2 3?         | 4           | ''
+          1 2 3?         | 3           | -3 +3
+          1 2 3 4? 5?    | 4 5         | -5 +5 -4 +4
+          1 2 3!         | ''          | ''
+          1 2 3!         | 4           | -3 +4
+          1 2 3 4!       | ''          | -4
+          1 2 3 4 5!     | ''          | ''
+          1 2 3 4! 5!    | 6 7         | ''
+          1a             | 2a 3b 4c    | +3 +4
+          1              | 2a 3a       | +2 +3
+          1a 2b 3c       | 4a 5a       | ''
+          1a 2b 3c       | 4a 5a 6b    | +4 +6
+          1a 2a 3b       | 4c          | -2 +4
+          1a 2a 3b       | 4b          | ''
+          1a= 2a= 3b=    | 4c          | ''
+          """)
   void votersFollowTheNodes(String voters, String spares, String changes) {
     VoterRule rule =
         new VoterRule(
@@ -124,17 +124,16 @@ class VoterRuleTest {
   private static List<Voter> parse(String nodes) {
     return Arrays.stream(nodes.split(" "))
         .filter(node -> !node.isEmpty())
-        .map(
-            node ->
-                new Voter(
-                    node.charAt(0) - '0',
-                    node.replaceAll("[^a-z]", ""),
-                    node.endsWith("!")
-                        ? Health.DEAD
-                        : node.endsWith("?") ? Health.DOWN : Health.CAUGHT_UP,
-                    node.endsWith("*")
-                        ? Origin.UNPAIRED
-                        : node.endsWith("=") ? Origin.OPERATOR : Origin.JOINED))
+        .map(node ->
+            new Voter(
+                node.charAt(0) - '0',
+                node.replaceAll("[^a-z]", ""),
+                node.endsWith("!")
+                    ? Health.DEAD
+                    : node.endsWith("?") ? Health.DOWN : Health.CAUGHT_UP,
+                node.endsWith("*")
+                    ? Origin.UNPAIRED
+                    : node.endsWith("=") ? Origin.OPERATOR : Origin.JOINED))
         .toList();
   }
 }

@@ -108,15 +108,13 @@ class ManifestFileTest {
     LogEditor editor = open(false);
     editor.apply(new LogEdit.SetStart(5));
     disk.faults()
-        .syncCost(
-            bytes ->
-                assertThat(
-                        CompletableFuture.runAsync(
-                            () -> {
-                              editor.rejectCommits();
-                              editor.close();
-                            }))
-                    .succeedsWithin(Duration.ofSeconds(60)));
+        .syncCost(bytes ->
+            assertThat(
+                    CompletableFuture.runAsync(() -> {
+                      editor.rejectCommits();
+                      editor.close();
+                    }))
+                .succeedsWithin(Duration.ofSeconds(60)));
 
     editor.commit();
 

@@ -113,7 +113,7 @@ class AssignmentCorrectionsTest {
 
   @Test
   void nothingIsSentAfterShutdown() {
-    LogId unused = found("t");
+    LogId _ = found("t");
     corrections.maybeSend();
     failLast();
     corrections.stop();

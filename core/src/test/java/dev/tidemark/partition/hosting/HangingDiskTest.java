@@ -157,11 +157,10 @@ class HangingDiskTest {
     broker.advanceMs(FIRST_SCRUB_MS - 1_000);
     Set<String> scanned = new HashSet<>();
     disk.faults()
-        .failWhere(
-            path -> {
-              TOPICS.stream().filter(topic -> path.contains(topic + "-0")).forEach(scanned::add);
-              return false;
-            });
+        .failWhere(path -> {
+          TOPICS.stream().filter(topic -> path.contains(topic + "-0")).forEach(scanned::add);
+          return false;
+        });
 
     broker.advanceMs(UNTIL_NOTICED_MS + MAX_BACKOFF_MS);
 
@@ -196,7 +195,7 @@ class HangingDiskTest {
     broker.advanceMs(1_000); // the probe finds nothing
     hang("b");
     broker.release();
-    SimExchange unused = send(lost.get(1));
+    SimExchange _ = send(lost.get(1));
     broker.advanceMs(UNTIL_NOTICED_MS);
     assertOffline(lost);
     assertOthersServe(lost);
@@ -228,7 +227,7 @@ class HangingDiskTest {
   void healthyLogDirsAreShutDownCleanly() throws Exception {
     List<String> lost = topicsIn("b");
     hang("b");
-    SimExchange unused = send(lost.get(0));
+    SimExchange _ = send(lost.get(0));
     broker.advanceMs(UNTIL_NOTICED_MS);
     broker.stop();
     for (String folder : LOG_DIRS) {
@@ -254,7 +253,7 @@ class HangingDiskTest {
     broker.setControllerPaused(true);
     broker.advanceMs(1_000); // the reopened log waits for its new leader epoch
     hang("b");
-    SimExchange unused = send(lost.get(1));
+    SimExchange _ = send(lost.get(1));
     broker.advanceMs(UNTIL_NOTICED_MS);
     endHang();
     broker.hold("repair");
@@ -306,7 +305,7 @@ class HangingDiskTest {
   @Test
   void aHangingMetadataLogDirStopsTheBrokerWithAOneLineReason() throws Exception {
     hang("a");
-    SimExchange unused = send(topicsIn("a").get(0));
+    SimExchange _ = send(topicsIn("a").get(0));
     broker.advanceMs(UNTIL_NOTICED_MS);
     assertThat(broker.fatalErrors())
         .singleElement()

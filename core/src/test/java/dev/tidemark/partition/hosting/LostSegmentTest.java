@@ -116,7 +116,7 @@ class LostSegmentTest {
 
   private boolean isServedFrom(long offset) {
     try {
-      var unused = broker.leader(TOPIC).log().read(offset, 1, true, RECORDS).copyAndRelease(1);
+      var _ = broker.leader(TOPIC).log().read(offset, 1, true, RECORDS).copyAndRelease(1);
       return true;
     } catch (Exception e) {
       return false;

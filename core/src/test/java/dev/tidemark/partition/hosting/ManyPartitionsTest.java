@@ -105,7 +105,7 @@ class ManyPartitionsTest {
   @Test
   void aWriteThatOvertakesTheCreationIsKept() throws IOException {
     broker.hold(LogDirWork.NAMES);
-    SimExchange unused = client().sendCreate(TOPIC, PARTITIONS);
+    SimExchange _ = client().sendCreate(TOPIC, PARTITIONS);
     produceToEach(1);
     broker.advanceMs(120_000); // a checkpoint, which must not list logs without a directory
     broker = broker.killedAndStarted();
@@ -280,7 +280,7 @@ class ManyPartitionsTest {
     produceToEach(PARTITIONS);
     broker.advanceMs(30_000);
     long syncs = disk.faults().syncs();
-    int unused = disk.takePeakOpenFiles();
+    int _ = disk.takePeakOpenFiles();
     broker.stop();
     assertThat(disk.faults().syncs() - syncs).isLessThan(40);
     assertThat(disk.takePeakOpenFiles()).as("files open at once").isLessThan(40);

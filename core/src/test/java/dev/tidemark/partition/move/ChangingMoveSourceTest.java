@@ -73,7 +73,7 @@ class ChangingMoveSourceTest {
     var source = broker.leader(TOPIC);
     client.startMove(TOPIC, "/b");
     for (int i = 0; i < events; i++) {
-      boolean unused = broker.runNext();
+      boolean _ = broker.runNext();
     }
     return !source.isStopped();
   }

@@ -313,10 +313,9 @@ class CrossShardTest {
   private Runnable fetch(int minBytes, int maxBytes, int... partitions) {
     List<PartitionFetch> wanted =
         Arrays.stream(partitions)
-            .mapToObj(
-                i ->
-                    new PartitionFetch(
-                        new PartitionFetch.Key("events", Uuid.ZERO_UUID, i), 0, -1, -1, NO_LIMIT))
+            .mapToObj(i ->
+                new PartitionFetch(
+                    new PartitionFetch.Key("events", Uuid.ZERO_UUID, i), 0, -1, -1, NO_LIMIT))
             .toList();
     Runnable cancel =
         router.fetch(

@@ -105,10 +105,9 @@ class PartitionRouterTest {
           Arrays.stream(method.getParameterTypes())
               .map(type -> Array.get(Array.newInstance(type, 1), 0))
               .toArray();
-      shard.runElsewhere(
-          () ->
-              assertThatThrownBy(() -> method.invoke(router, arguments), "%s", method)
-                  .hasRootCauseMessage(WRONG_THREAD));
+      shard.runElsewhere(() ->
+          assertThatThrownBy(() -> method.invoke(router, arguments), "%s", method)
+              .hasRootCauseMessage(WRONG_THREAD));
     }
   }
 

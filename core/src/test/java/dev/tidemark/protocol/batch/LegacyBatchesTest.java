@@ -49,11 +49,10 @@ class LegacyBatchesTest {
         assertThat(contents(converted)).hasSize(3).isEqualTo(contents(original));
         assertThat(converted).isEqualTo(LegacyBatches.convert(original, 5, 4));
         assertThat(MemoryRecords.readableRecords(converted).batches())
-            .allMatch(
-                batch ->
-                    batch.isValid()
-                        && batch.partitionLeaderEpoch() == 4
-                        && batch.compressionType() == codec);
+            .allMatch(batch ->
+                batch.isValid()
+                    && batch.partitionLeaderEpoch() == 4
+                    && batch.compressionType() == codec);
       }
     }
   }

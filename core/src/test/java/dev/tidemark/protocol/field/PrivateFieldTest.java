@@ -152,12 +152,11 @@ class PrivateFieldTest {
     assertThat(kafka.get("FetchResponse.responses.partitions")).contains(0, 1, 2);
     for (PrivateField field : PrivateField.values()) {
       locations(field)
-          .forEach(
-              location ->
-                  assertThat(kafka.get(location))
-                      .as("Kafka's tags in %s, which has %s", location, field)
-                      .isNotNull()
-                      .doesNotContain(field.tag));
+          .forEach(location ->
+              assertThat(kafka.get(location))
+                  .as("Kafka's tags in %s, which has %s", location, field)
+                  .isNotNull()
+                  .doesNotContain(field.tag));
     }
   }
 

@@ -31,13 +31,13 @@ class ProtocolDocTest {
     StringBuilder text =
         new StringBuilder(
             """
-        ## Tagged fields
+            ## Tagged fields
 
-        A location is a message, followed by the path to a nested struct. Numbers are big-endian.
+            A location is a message, followed by the path to a nested struct. Numbers are big-endian.
 
-        | Field | Location | Tag | Encoding | First release | Meaning |
-        |---|---|---|---|---|---|
-        """);
+            | Field | Location | Tag | Encoding | First release | Meaning |
+            |---|---|---|---|---|---|
+            """);
     for (PrivateField field : PrivateField.values()) {
       text.append(
           "| `%s` | %s | %s | %s | %s | %s |\n"

@@ -88,7 +88,7 @@ class RegexLimitTest {
   private static int largestAccepted(IntFunction<String> shape) {
     for (int n = 10; ; n += 10) {
       try {
-        var unused = RegexLimit.check(shape.apply(n + 10));
+        var _ = RegexLimit.check(shape.apply(n + 10));
       } catch (InvalidRegularExpression e) {
         return n;
       }

@@ -31,9 +31,9 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /** A broker that leads partitions of one topic and keeps one fetch session. */
 final class FakeLeader implements LeaderConnection {
-  private record Fetch(FetchRequestData request, FetchReply reply) {}
+  record Fetch(FetchRequestData request, FetchReply reply) {}
 
-  private record PendingQuery(ListOffsetsQuery query, OffsetsReply reply) {}
+  record PendingQuery(ListOffsetsQuery query, OffsetsReply reply) {}
 
   private final Map<Integer, PartitionLeader> leaders;
   final List<FetchRequestData> requests = new ArrayList<>();

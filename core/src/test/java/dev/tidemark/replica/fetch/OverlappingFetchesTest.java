@@ -171,7 +171,7 @@ class OverlappingFetchesTest {
 
   @Test
   void theFinalEndIsNotSentBehindRecordsThatMayMakeTheFollowerDropIt() throws Exception {
-    var unused = zones.start().writeSteadily(500).leader().drain();
+    var _ = zones.start().writeSteadily(500).leader().drain();
     assertThat(zones.write(3 * ROUND_TRIP_MS, () -> false).sentPartitions())
         .filteredOn(PrivateField.FINAL_END::isIn)
         .isNotEmpty()

@@ -130,10 +130,9 @@ class ReplicaFetcherTest {
     brokers
         .followerDisk
         .faults()
-        .failWhere(
-            path -> {
-              throw new IllegalStateException("injected");
-            });
+        .failWhere(path -> {
+          throw new IllegalStateException("injected");
+        });
     produce(0, "a");
     produce(1, "b");
     assertThatThrownBy(leader::respondToFetch).hasMessage("injected");

@@ -43,7 +43,7 @@ class SlowAppendsTest {
   void start() throws Exception {
     wire.oneWayMs = 10;
     for (int i = 0; i < PARTITIONS; i++) {
-      var unused = brokers.addPartition();
+      var _ = brokers.addPartition();
     }
     fetcher.add(brokers.followers);
     brokers.timers.advanceMs(5_000);
@@ -54,11 +54,10 @@ class SlowAppendsTest {
     brokers
         .followerDisk
         .faults()
-        .failWhere(
-            path -> {
-              brokers.clock.advanceMs(cached.add(path) ? diskMs : 0);
-              return false;
-            });
+        .failWhere(path -> {
+          brokers.clock.advanceMs(cached.add(path) ? diskMs : 0);
+          return false;
+        });
     for (int i = 0; i < PARTITIONS; i++) {
       brokers.produce(i, value);
     }
@@ -146,11 +145,10 @@ class SlowAppendsTest {
     brokers
         .followerDisk
         .faults()
-        .failWhere(
-            path -> {
-              brokers.followerDisk.faults().failWhere(later -> false);
-              throw new IllegalStateException("injected");
-            });
+        .failWhere(path -> {
+          brokers.followerDisk.faults().failWhere(later -> false);
+          throw new IllegalStateException("injected");
+        });
     brokers.timers.advanceMs(10_000);
 
     assertThat(fullFetches()).isEqualTo(2);

@@ -51,7 +51,7 @@ class ThrottledLeaderTest {
         brokers.newFetcher(
             new ReplicaFetcherConfig(maxWaitMs, 1, 10 << 20, 1 << 20, 1000, 30_000, 10), wire);
     for (int i = 0; i < partitions; i++) {
-      var unused = brokers.addPartition();
+      var _ = brokers.addPartition();
       brokers.commitIsr(i, LEADER_ONLY);
     }
     fetcher.add(brokers.followers);

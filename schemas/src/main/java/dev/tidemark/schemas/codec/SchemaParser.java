@@ -77,11 +77,9 @@ public final class SchemaParser {
     return Arrays.stream(SchemaType.values())
         .filter(type -> type.name().equals(schema.type()))
         .findFirst()
-        .orElseThrow(
-            () ->
-                invalid(
-                    "Unknown schemaType '%s'. Use AVRO, JSON or PROTOBUF."
-                        .formatted(schema.type())));
+        .orElseThrow(() ->
+            invalid(
+                "Unknown schemaType '%s'. Use AVRO, JSON or PROTOBUF.".formatted(schema.type())));
   }
 
   /** Lists each referenced schema after those that it needs. */

@@ -124,7 +124,7 @@ final class JsonCompatibility {
         List.of(
             Stream.of(writer.parts(), writer.choices(), List.of(reader))
                 .flatMap(List::stream)
-                .map(node -> numbers.computeIfAbsent(node, unused -> numbers.size()))
+                .map(node -> numbers.computeIfAbsent(node, _ -> numbers.size()))
                 .toList(),
             writer.types(),
             Optional.ofNullable(writer.values()));
@@ -200,13 +200,11 @@ final class JsonCompatibility {
             FIXED_FOR_ALL_TYPES.stream(),
             writer.types().stream()
                 .flatMap(type -> FIXED_KEYWORDS.getOrDefault(type, List.of()).stream()))
-        .filter(
-            keyword ->
-                reader.has(keyword)
-                    && writer.all(keyword).noneMatch(own -> isSame(own, reader.get(keyword))))
-        .forEach(
-            keyword ->
-                report(path, "the reader's '" + keyword + "' is new or differs from the writer's"));
+        .filter(keyword ->
+            reader.has(keyword)
+                && writer.all(keyword).noneMatch(own -> isSame(own, reader.get(keyword))))
+        .forEach(keyword ->
+            report(path, "the reader's '" + keyword + "' is new or differs from the writer's"));
   }
 
   private void compareListed(WrittenValues writer, JsonNode reader, String path) {
@@ -332,13 +330,12 @@ final class JsonCompatibility {
         boolean isKept =
             Stream.concat(writer.all("dependentRequired"), writer.all("dependencies"))
                 .map(own -> own.path(rule.getKey()))
-                .anyMatch(
-                    own ->
-                        (own.isArray() && rule.getValue().isArray())
-                            ? own.valueStream()
-                                .collect(Collectors.toSet())
-                                .containsAll(rule.getValue().valueStream().toList())
-                            : isSame(own, rule.getValue()));
+                .anyMatch(own ->
+                    (own.isArray() && rule.getValue().isArray())
+                        ? own.valueStream()
+                            .collect(Collectors.toSet())
+                            .containsAll(rule.getValue().valueStream().toList())
+                        : isSame(own, rule.getValue()));
         if (!isKept && !writer.inside(part -> ofProperty(part, rule.getKey())).types().isEmpty()) {
           report(
               path + "." + rule.getKey(),

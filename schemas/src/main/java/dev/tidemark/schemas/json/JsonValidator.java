@@ -125,7 +125,7 @@ final class JsonValidator {
       RegexLimit limit = RegexLimit.check(translated);
       Pattern pattern = Pattern.compile(translated);
       return text -> {
-        long unused = limit.stepsFor(text);
+        long _ = limit.stepsFor(text);
         return pattern.matcher(text).find();
       };
     } catch (PatternSyntaxException | InvalidRegularExpression e) {
@@ -153,11 +153,10 @@ final class JsonValidator {
       throw new IllegalArgumentException(
           counting.getErrors().stream()
               .limit(MAX_PROBLEMS)
-              .map(
-                  error ->
-                      JsonTypes.place(error.getInstanceLocation().toString().replace('/', '.'))
-                          + ": "
-                          + error.getMessage())
+              .map(error ->
+                  JsonTypes.place(error.getInstanceLocation().toString().replace('/', '.'))
+                      + ": "
+                      + error.getMessage())
               .collect(Collectors.joining("; ")));
     }
   }

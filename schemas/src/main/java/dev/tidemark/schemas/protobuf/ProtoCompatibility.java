@@ -49,15 +49,14 @@ final class ProtoCompatibility {
     ProtoCompatibility check = new ProtoCompatibility();
     Map<String, Descriptor> known = ProtoFiles.messagesOf(reader);
     ProtoFiles.messagesOf(writer)
-        .forEach(
-            (name, written) -> {
-              Descriptor read = known.get(name);
-              if (read == null) {
-                check.problems.add("message '" + name + "': the reader lacks it");
-              } else {
-                check.compareLater(written, read);
-              }
-            });
+        .forEach((name, written) -> {
+          Descriptor read = known.get(name);
+          if (read == null) {
+            check.problems.add("message '" + name + "': the reader lacks it");
+          } else {
+            check.compareLater(written, read);
+          }
+        });
     while (!check.pending.isEmpty()) {
       List<Descriptor> pair = check.pending.remove();
       check.compare(pair.get(0), pair.get(1));

@@ -47,15 +47,14 @@ final class ProtoOptions {
             file.getExtensions().stream(),
             ProtoFiles.messagesOf(file).values().stream()
                 .flatMap(one -> one.getExtensions().stream()))
-        .forEach(
-            extension -> {
-              if (extension.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
-                extensions.add(
-                    extension, DynamicMessage.getDefaultInstance(extension.getMessageType()));
-              } else {
-                extensions.add(extension);
-              }
-            });
+        .forEach(extension -> {
+          if (extension.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
+            extensions.add(
+                extension, DynamicMessage.getDefaultInstance(extension.getMessageType()));
+          } else {
+            extensions.add(extension);
+          }
+        });
   }
 
   static void addUninterpreted(Message.Builder owner, OptionElement option) {
@@ -168,15 +167,14 @@ final class ProtoOptions {
     }
     reparsed(options, extensions)
         .getAllFields()
-        .forEach(
-            (field, value) -> {
-              for (Object one : field.isRepeated() ? (List<?>) value : List.of(value)) {
-                printed.add(
-                    one instanceof UninterpretedOption kept
-                        ? print(kept)
-                        : nameOf(field, "(%s)") + " = " + print(field, one));
-              }
-            });
+        .forEach((field, value) -> {
+          for (Object one : field.isRepeated() ? (List<?>) value : List.of(value)) {
+            printed.add(
+                one instanceof UninterpretedOption kept
+                    ? print(kept)
+                    : nameOf(field, "(%s)") + " = " + print(field, one));
+          }
+        });
     return printed;
   }
 
@@ -198,15 +196,11 @@ final class ProtoOptions {
       StringBuilder text = new StringBuilder("{ ");
       message
           .getAllFields()
-          .forEach(
-              (inner, values) -> {
-                for (Object one : inner.isRepeated() ? (List<?>) values : List.of(values)) {
-                  text.append(nameOf(inner, "[%s]"))
-                      .append(": ")
-                      .append(print(inner, one))
-                      .append(' ');
-                }
-              });
+          .forEach((inner, values) -> {
+            for (Object one : inner.isRepeated() ? (List<?>) values : List.of(values)) {
+              text.append(nameOf(inner, "[%s]")).append(": ").append(print(inner, one)).append(' ');
+            }
+          });
       return text.append('}').toString();
     }
     if (value instanceof String text) {

@@ -54,12 +54,11 @@ final class ProtoPrinter {
     for (boolean isPublic : new boolean[] {false, true}) {
       IntStream.range(0, file.getDependencyCount())
           .filter(i -> exported.contains(i) == isPublic)
-          .forEach(
-              i ->
-                  line(
-                      (isPublic ? "import public " : "import ")
-                          + ProtoOptions.quote(file.getDependency(i))
-                          + ";"));
+          .forEach(i ->
+              line(
+                  (isPublic ? "import public " : "import ")
+                      + ProtoOptions.quote(file.getDependency(i))
+                      + ";"));
     }
     out.append(options.print(file).isEmpty() ? "" : "\n");
     optionLines(file);

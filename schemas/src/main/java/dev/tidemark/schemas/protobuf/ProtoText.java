@@ -79,11 +79,10 @@ final class ProtoText {
     String bare =
         STRING_OR_COMMENT
             .matcher(text.replaceFirst("^\uFEFF", ""))
-            .replaceAll(
-                found ->
-                    found.group().startsWith("/")
-                        ? found.group().replaceAll("[^\n]", " ")
-                        : Matcher.quoteReplacement(found.group()));
+            .replaceAll(found ->
+                found.group().startsWith("/")
+                    ? found.group().replaceAll("[^\n]", " ")
+                    : Matcher.quoteReplacement(found.group()));
     ProtoFileElement file = ProtoParser.Companion.parse(Location.get("the schema"), bare);
     return new ProtoText(file.getSyntax() == Syntax.PROTO_3).file(file);
   }
@@ -162,12 +161,11 @@ final class ProtoText {
     for (ExtensionsElement ranges : element.getExtensions()) {
       ranges.getValues().stream()
           .map(ProtoText::range)
-          .forEach(
-              range ->
-                  message
-                      .addExtensionRangeBuilder()
-                      .setStart(range.getFirst())
-                      .setEnd(range.getLast() + 1));
+          .forEach(range ->
+              message
+                  .addExtensionRangeBuilder()
+                  .setStart(range.getFirst())
+                  .setEnd(range.getLast() + 1));
     }
     boolean isEntry = element.getOptions().stream().anyMatch(ProtoText::marksEntry);
     if (isEntry) { // other registries print a descriptor's maps like this
@@ -230,10 +228,8 @@ final class ProtoText {
 
   private List<FieldDescriptorProto> extensions(List<ExtendElement> blocks) {
     return blocks.stream()
-        .flatMap(
-            block ->
-                block.getFields().stream()
-                    .map(one -> field(one).setExtendee(block.getName()).build()))
+        .flatMap(block ->
+            block.getFields().stream().map(one -> field(one).setExtendee(block.getName()).build()))
         .toList();
   }
 

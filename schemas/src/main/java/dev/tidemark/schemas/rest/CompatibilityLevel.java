@@ -10,6 +10,7 @@ import dev.tidemark.schemas.store.StoredSchema;
 import dev.tidemark.schemas.store.StoredVersion;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 
 /** Which earlier versions a new one must be able to read, and be readable by. */
@@ -28,11 +29,10 @@ enum CompatibilityLevel {
     return Arrays.stream(values())
         .filter(level -> level.name().equalsIgnoreCase(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                RegistryError.INVALID_LEVEL.because(
-                    "Invalid compatibility level '%s'. Use one of %s."
-                        .formatted(name, Arrays.toString(values()))));
+        .orElseThrow(() ->
+            RegistryError.INVALID_LEVEL.because(
+                "Invalid compatibility level '%s'. Use one of %s."
+                    .formatted(name, Arrays.toString(values()))));
   }
 
   /** The problems with the newest of {@code earlier} that has any, as sentences. */
@@ -68,25 +68,23 @@ enum CompatibilityLevel {
       ParsedSchema after = schema.parse(state);
       if (!name().startsWith("FORWARD")) {
         reading(after, before)
-            .forEach(
-                one ->
-                    problems.add(
-                        "The new schema cannot read records of version %d, at %s."
-                            .formatted(old.version(), one)));
+            .forEach(one ->
+                problems.add(
+                    "The new schema cannot read records of version %d, at %s."
+                        .formatted(old.version(), one)));
       }
       if (!name().startsWith("BACKWARD")) {
         reading(before, after)
-            .forEach(
-                one ->
-                    problems.add(
-                        "Version %d cannot read records of the new schema, at %s."
-                            .formatted(old.version(), one)));
+            .forEach(one ->
+                problems.add(
+                    "Version %d cannot read records of the new schema, at %s."
+                        .formatted(old.version(), one)));
       }
     } catch (RegistryException e) {
       problems.add(
           "It cannot be compared with version %d. %s".formatted(old.version(), e.getMessage()));
     }
-    return problems;
+    return Collections.unmodifiableList(problems);
   }
 
   private static List<String> reading(ParsedSchema reader, ParsedSchema writer) {

@@ -21,50 +21,48 @@ record DeletionRoutes(SchemaStore store, RegistryRequest request, String name) {
   private static final int MAX_NAMED = 10;
 
   JsonNode deleteVersion(int version) {
-    return delete(
-        (change, subject) -> {
-          boolean hasLive = subject.find(version, false) != null;
-          StoredVersion found = subject.require(version, isPermanent() || !hasLive);
-          if (found.isDeleted() != isPermanent()) {
-            String what = "Version %d of subject '%s'".formatted(found.version(), name);
-            throw wrongOrder(
-                what, RegistryError.VERSION_SOFT_DELETED, RegistryError.VERSION_NOT_SOFT_DELETED);
-          }
-          requireUnreferenced(subject, List.of(found));
-          if (isPermanent()) {
-            remove(change, subject, List.of(found));
-          } else {
-            change.put(found.key(), found.asDeleted().toJson());
-          }
-          return IntNode.valueOf(found.version());
-        });
+    return delete((change, subject) -> {
+      boolean hasLive = subject.find(version, false) != null;
+      StoredVersion found = subject.require(version, isPermanent() || !hasLive);
+      if (found.isDeleted() != isPermanent()) {
+        String what = "Version %d of subject '%s'".formatted(found.version(), name);
+        throw wrongOrder(
+            what, RegistryError.VERSION_SOFT_DELETED, RegistryError.VERSION_NOT_SOFT_DELETED);
+      }
+      requireUnreferenced(subject, List.of(found));
+      if (isPermanent()) {
+        remove(change, subject, List.of(found));
+      } else {
+        change.put(found.key(), found.asDeleted().toJson());
+      }
+      return IntNode.valueOf(found.version());
+    });
   }
 
   JsonNode deleteSubject() {
-    return delete(
-        (change, subject) -> {
-          List<StoredVersion> all = subject.requireVersions(true);
-          List<StoredVersion> live = subject.versions(false);
-          if (live.isEmpty() != isPermanent()) {
-            throw wrongOrder(
-                "Subject '" + name + "'",
-                RegistryError.SUBJECT_SOFT_DELETED,
-                RegistryError.SUBJECT_NOT_SOFT_DELETED);
-          }
-          List<StoredVersion> deleted = isPermanent() ? all : live;
-          requireUnreferenced(subject, deleted);
-          if (isPermanent()) {
-            remove(change, subject, all);
-          } else {
-            int last = all.get(all.size() - 1).version();
-            change.put(
-                StoreKey.of(StoreKey.DELETE_SUBJECT, name),
-                JsonText.object().put("subject", name).put("version", last));
-          }
-          ArrayNode numbers = JsonText.array();
-          deleted.forEach(one -> numbers.add(one.version()));
-          return numbers;
-        });
+    return delete((change, subject) -> {
+      List<StoredVersion> all = subject.requireVersions(true);
+      List<StoredVersion> live = subject.versions(false);
+      if (live.isEmpty() != isPermanent()) {
+        throw wrongOrder(
+            "Subject '" + name + "'",
+            RegistryError.SUBJECT_SOFT_DELETED,
+            RegistryError.SUBJECT_NOT_SOFT_DELETED);
+      }
+      List<StoredVersion> deleted = isPermanent() ? all : live;
+      requireUnreferenced(subject, deleted);
+      if (isPermanent()) {
+        remove(change, subject, all);
+      } else {
+        int last = all.get(all.size() - 1).version();
+        change.put(
+            StoreKey.of(StoreKey.DELETE_SUBJECT, name),
+            JsonText.object().put("subject", name).put("version", last));
+      }
+      ArrayNode numbers = JsonText.array();
+      deleted.forEach(one -> numbers.add(one.version()));
+      return numbers;
+    });
   }
 
   private JsonNode delete(BiFunction<Change, Subject, JsonNode> decide) {

@@ -79,9 +79,8 @@ record ListRoutes(SchemaStore store, RegistryRequest request) {
   JsonNode versionsOf(SchemaLookups.Found schema) {
     return list(
         holders(schema)
-            .map(
-                one ->
-                    JsonText.object().put("subject", one.subject()).put("version", one.version())));
+            .map(one ->
+                JsonText.object().put("subject", one.subject()).put("version", one.version())));
   }
 
   private Stream<StoredVersion> holders(SchemaLookups.Found schema) {

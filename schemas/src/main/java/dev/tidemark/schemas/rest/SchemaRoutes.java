@@ -47,7 +47,7 @@ final class SchemaRoutes {
   JsonNode lookUp() {
     Subject subject = new Subject(store.current(request.deadline()), name);
     boolean withDeleted = request.flag("deleted");
-    List<StoredVersion> unused = subject.requireVersions(withDeleted);
+    List<StoredVersion> _ = subject.requireVersions(withDeleted);
     StoredVersion found = existing(subject, withDeleted);
     if (found == null) {
       throw RegistryError.SCHEMA_NOT_FOUND.because(
@@ -212,7 +212,7 @@ final class SchemaRoutes {
     List<StoredVersion> targets =
         given.references().stream().map(one -> target(one, state)).toList();
     return prepared.computeIfAbsent(
-        List.of(normalize, targets), unused -> prepare(state, normalize, targets));
+        List.of(normalize, targets), _ -> prepare(state, normalize, targets));
   }
 
   private StoredVersion target(SchemaReference reference, SchemaState state) {
@@ -229,12 +229,11 @@ final class SchemaRoutes {
   private StoredSchema prepare(SchemaState state, boolean normalize, List<StoredVersion> targets) {
     Stream<SchemaReference> references =
         IntStream.range(0, targets.size())
-            .mapToObj(
-                i ->
-                    new SchemaReference(
-                        given.references().get(i).name(),
-                        targets.get(i).subject(),
-                        targets.get(i).version()));
+            .mapToObj(i ->
+                new SchemaReference(
+                    given.references().get(i).name(),
+                    targets.get(i).subject(),
+                    targets.get(i).version()));
     SchemaText text =
         new SchemaText(
             given.type(),
@@ -251,7 +250,7 @@ final class SchemaRoutes {
                     RegistryError.INVALID_SCHEMA,
                     "Invalid schema",
                     normalize ? parsed::normalizedText : parsed::canonicalText)));
-    ParsedSchema unused = schema.parse(state); // never store a text that cannot be read again
+    ParsedSchema _ = schema.parse(state); // never store a text that cannot be read again
     return schema;
   }
 }

@@ -105,11 +105,10 @@ record SettingRoutes(SchemaStore store, RegistryRequest request, @Nullable Strin
         Arrays.stream(Mode.values())
             .filter(one -> one.name().equalsIgnoreCase(name))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    RegistryError.INVALID_MODE.because(
-                        "Invalid mode '%s'. Use one of %s."
-                            .formatted(name, Arrays.toString(Mode.values()))));
+            .orElseThrow(() ->
+                RegistryError.INVALID_MODE.because(
+                    "Invalid mode '%s'. Use one of %s."
+                        .formatted(name, Arrays.toString(Mode.values()))));
     if (mode == Mode.IMPORT) {
       request.access().requireOnCluster();
     }

@@ -74,7 +74,7 @@ record Subject(SchemaState state, String name) {
   StoredVersion require(int version, boolean withDeleted) {
     StoredVersion found = find(version, withDeleted);
     if (found == null) {
-      List<StoredVersion> unused = requireVersions(withDeleted);
+      List<StoredVersion> _ = requireVersions(withDeleted);
       throw versionNotFound(version);
     }
     return found;

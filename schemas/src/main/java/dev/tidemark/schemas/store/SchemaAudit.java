@@ -16,10 +16,9 @@ public final class SchemaAudit {
     Stream<String> skipped =
         state.skipped().entrySet().stream()
             .limit(MAX_EACH)
-            .map(
-                one ->
-                    "The record with the key %s is not served: %s."
-                        .formatted(one.getKey(), one.getValue().replaceFirst("\\.$", "")));
+            .map(one ->
+                "The record with the key %s is not served: %s."
+                    .formatted(one.getKey(), one.getValue().replaceFirst("\\.$", "")));
     Stream<String> conflicts =
         state
             .all()
@@ -43,17 +42,16 @@ public final class SchemaAudit {
         live.stream()
             .filter(one -> one.has("ruleSet"))
             .limit(MAX_EACH)
-            .map(
-                one ->
-                    "There are rules in %s. Clients still get them, but the subject takes no new version."
-                        .formatted(nameOf(one)));
+            .map(one ->
+                "There are rules in %s. Clients still get them, but the subject takes no new version."
+                    .formatted(nameOf(one)));
     return Stream.concat(rules, live.stream().flatMap(one -> failureOf(one, state)).limit(MAX_EACH))
         .toList();
   }
 
   private static Stream<String> failureOf(StoredVersion one, SchemaState state) {
     try {
-      ParsedSchema unused = one.schema().parse(state);
+      ParsedSchema _ = one.schema().parse(state);
       return Stream.empty();
     } catch (RegistryException e) {
       return Stream.of(

@@ -141,7 +141,7 @@ public final class SchemaState {
   private void noteSpelling(String usual, Entry entry) {
     if (!entry.key().equals(usual)) {
       Set<String> others = new HashSet<>(spellings.getOrDefault(usual, Set.of()));
-      boolean unused = entry.value() == null ? others.remove(entry.key()) : others.add(entry.key());
+      boolean _ = entry.value() == null ? others.remove(entry.key()) : others.add(entry.key());
       spellings =
           others.isEmpty() ? spellings.minus(usual) : spellings.plus(usual, Set.copyOf(others));
     }

@@ -89,7 +89,7 @@ public final class SchemaStore {
 
   private void refresh() {
     try {
-      SchemaState unused = current(Deadline.afterMs(REFRESH_TIMEOUT_MS));
+      SchemaState _ = current(Deadline.afterMs(REFRESH_TIMEOUT_MS));
     } catch (RegistryException expected) {
       // Requests that need a current state report the cause.
     } finally {

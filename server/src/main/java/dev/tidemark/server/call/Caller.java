@@ -73,8 +73,7 @@ public interface Caller extends AutoCloseable {
         ByteBuffer.allocate(Integer.BYTES + body.remaining()).putInt(body.remaining()).put(body);
     ByteBuffer response = send(host, port, frame.flip(), timeoutMs);
     try {
-      ResponseHeader unused =
-          ResponseHeader.parse(response, api.responseHeaderVersion((short) version));
+      ResponseHeader _ = ResponseHeader.parse(response, api.responseHeaderVersion((short) version));
       return AbstractResponse.parseResponse(api, new ByteBufferAccessor(response), (short) version)
           .data();
     } catch (RuntimeException e) {

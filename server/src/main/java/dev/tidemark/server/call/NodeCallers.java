@@ -57,12 +57,11 @@ public final class NodeCallers implements AutoCloseable {
     if (mechanism != null) {
       configs.put("sasl.mechanism", mechanism);
       String prefix = mechanism.toLowerCase(Locale.ROOT) + ".";
-      own.forEach(
-          (key, value) -> {
-            if (key.startsWith(prefix)) {
-              configs.put(key.substring(prefix.length()), value);
-            }
-          });
+      own.forEach((key, value) -> {
+        if (key.startsWith(prefix)) {
+          configs.put(key.substring(prefix.length()), value);
+        }
+      });
     }
     return configs;
   }

@@ -74,7 +74,7 @@ public final class ApacheVariables {
     }
     JVM_VARIABLES.forEach(name -> ignore(variables, name, "TIDEMARK_JVM_OPTS"));
     ignore(variables, "KAFKA_HEAP_OPTS", "TIDEMARK_HEAP_OPTS");
-    var unused = variables.take("KAFKA_VERSION");
+    var _ = variables.take("KAFKA_VERSION");
   }
 
   private void ignore(Variables variables, String name, String replacement) {
@@ -110,11 +110,8 @@ public final class ApacheVariables {
    */
   public Map<String, ConfigEntry> tlsConfigs() {
     Map<String, ConfigEntry> read = new TreeMap<>(configs);
-    read.replaceAll(
-        (key, entry) ->
-            key.endsWith(".password")
-                ? Variables.read(Path.of(entry.value()), entry.origin())
-                : entry);
+    read.replaceAll((key, entry) ->
+        key.endsWith(".password") ? Variables.read(Path.of(entry.value()), entry.origin()) : entry);
     return read;
   }
 

@@ -100,7 +100,7 @@ public final class BitnamiVariables {
       }
     }
     // Only the image's own clients use it.
-    var unused = variables.take("KAFKA_CLIENT_LISTENER_NAME");
+    var _ = variables.take("KAFKA_CLIENT_LISTENER_NAME");
     this.inUse =
         storeType != null
             || variables.rest().keySet().stream().anyMatch(name -> name.startsWith("KAFKA_CFG_"));
@@ -119,12 +119,11 @@ public final class BitnamiVariables {
     }
     listeners
         .protocols()
-        .forEach(
-            (name, protocol) -> {
-              if (ListenerProtocols.usesSasl(protocol)) {
-                addLogins(all, name, listeners);
-              }
-            });
+        .forEach((name, protocol) -> {
+          if (ListenerProtocols.usesSasl(protocol)) {
+            addLogins(all, name, listeners);
+          }
+        });
     for (Users node : List.of(brokers, controllers)) {
       if (!node.passwords.isEmpty() && !node.used) {
         warnings.add(node.variable + " is ignored: this node has no SASL listener for that login.");
@@ -216,9 +215,8 @@ public final class BitnamiVariables {
   private static String jaas(boolean scram, Map<String, String> own, Map<String, String> users) {
     StringBuilder text = new StringBuilder(MODULES);
     text.append(scram ? "scram.ScramLoginModule" : "plain.PlainLoginModule").append(" required");
-    own.forEach(
-        (user, password) ->
-            text.append(" username=" + quoted(user) + " password=" + quoted(password)));
+    own.forEach((user, password) ->
+        text.append(" username=" + quoted(user) + " password=" + quoted(password)));
     if (!scram) {
       users.forEach(
           (user, password) -> text.append(" " + quoted("user_" + user) + "=" + quoted(password)));
@@ -248,14 +246,13 @@ public final class BitnamiVariables {
     List<String> arguments = new ArrayList<>();
     for (String mechanism : List.of("SCRAM-SHA-256", "SCRAM-SHA-512")) {
       if (enabled.isEmpty() || enabled.stream().anyMatch(list -> list.contains(mechanism))) {
-        users.forEach(
-            (user, password) ->
-                arguments.add(
-                    "%s=[name=%s,password=%s]"
-                        .formatted(
-                            mechanism,
-                            user,
-                            password.contains("\"") ? password : '"' + password + '"')));
+        users.forEach((user, password) ->
+            arguments.add(
+                "%s=[name=%s,password=%s]"
+                    .formatted(
+                        mechanism,
+                        user,
+                        password.contains("\"") ? password : '"' + password + '"')));
       }
     }
     return arguments;

@@ -36,11 +36,10 @@ public final class ConfigFile {
   public static Map<String, String> readClient(Path path) throws IOException {
     Map<String, String> read = read(path, Map.of());
     read.keySet()
-        .removeIf(
-            key ->
-                !key.matches("(ssl|sasl)\\..*")
-                    && !Placeholders.isProviderKey(key)
-                    && !AdminClientConfig.configNames().contains(key));
+        .removeIf(key ->
+            !key.matches("(ssl|sasl)\\..*")
+                && !Placeholders.isProviderKey(key)
+                && !AdminClientConfig.configNames().contains(key));
     return ConfigProviders.resolveAll(read);
   }
 

@@ -63,15 +63,14 @@ public final class ConfigProviders implements AutoCloseable {
     }
     return ConfigTransformer.DEFAULT_PATTERN
         .matcher(text)
-        .replaceAll(
-            match -> {
-              String value = match.group();
-              if (names.contains(match.group(1))) {
-                value = valueOf(key, match.group(1), match.group());
-                onResolved.accept(match.group(), value);
-              }
-              return Matcher.quoteReplacement(value);
-            });
+        .replaceAll(match -> {
+          String value = match.group();
+          if (names.contains(match.group(1))) {
+            value = valueOf(key, match.group(1), match.group());
+            onResolved.accept(match.group(), value);
+          }
+          return Matcher.quoteReplacement(value);
+        });
   }
 
   private String valueOf(String key, String name, String placeholder) {

@@ -28,14 +28,13 @@ public final class EnvironmentConfig {
    */
   public static Map<String, ConfigEntry> entries(Map<String, String> environment) {
     Map<String, ConfigEntry> configs = new TreeMap<>();
-    environment.forEach(
-        (name, value) -> {
-          if (name.startsWith(BITNAMI_PREFIX)) {
-            configs.put(key(name, BITNAMI_PREFIX), new ConfigEntry(unescape(value), name));
-          } else if (name.startsWith(PREFIX)) {
-            configs.putIfAbsent(key(name, PREFIX), new ConfigEntry(unescape(value), name));
-          }
-        });
+    environment.forEach((name, value) -> {
+      if (name.startsWith(BITNAMI_PREFIX)) {
+        configs.put(key(name, BITNAMI_PREFIX), new ConfigEntry(unescape(value), name));
+      } else if (name.startsWith(PREFIX)) {
+        configs.putIfAbsent(key(name, PREFIX), new ConfigEntry(unescape(value), name));
+      }
+    });
     return configs;
   }
 

@@ -22,15 +22,14 @@ final class MirrorContract {
     return new Contract(
         topic,
         writable.stream()
-            .map(
-                one ->
-                    new Contract.Durability(
-                        one.acks(),
-                        one.brokerLosses(),
-                        one.survivesPowerLoss(),
-                        "takes no writes; once promoted: " + one.statement(),
-                        one.enforcedBy(),
-                        "The source acknowledges without waiting for the mirror, so a forced promotion loses the lag."))
+            .map(one ->
+                new Contract.Durability(
+                    one.acks(),
+                    one.brokerLosses(),
+                    one.survivesPowerLoss(),
+                    "takes no writes; once promoted: " + one.statement(),
+                    one.enforcedBy(),
+                    "The source acknowledges without waiting for the mirror, so a forced promotion loses the lag."))
             .toList(),
         new Contract.Promise(
             false, "the source's offsets and order; truncates when the source does", config),

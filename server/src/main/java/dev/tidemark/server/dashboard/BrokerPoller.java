@@ -64,11 +64,9 @@ final class BrokerPoller {
     Map<Integer, CompletableFuture<Polled>> pending = new TreeMap<>();
     layout
         .brokers()
-        .forEach(
-            broker ->
-                pending.put(
-                    broker.id(),
-                    start(broker, layout.address(broker), queries.apply(broker.id()))));
+        .forEach(broker ->
+            pending.put(
+                broker.id(), start(broker, layout.address(broker), queries.apply(broker.id()))));
     Map<Integer, Polled> all = new TreeMap<>();
     pending.forEach((id, result) -> all.put(id, result.join()));
     return all;

@@ -114,20 +114,19 @@ final class ClusterLayout {
   private void add(TopicImage topic, EffectiveConfigs configs, BrokerFacts brokers) {
     List<PartitionFacts> all = new ArrayList<>();
     new TreeMap<>(topic.partitions())
-        .forEach(
-            (index, state) -> {
-              PartitionFacts facts =
-                  new PartitionFacts(
-                      index,
-                      state.leader,
-                      state.leaderEpoch,
-                      Replicas.toList(state.replicas),
-                      Replicas.toList(state.isr),
-                      Replicas.toList(state.addingReplicas));
-              all.add(facts);
-              partitions.add(new Partition(topic.name() + "-" + index, topic.name(), facts));
-              leaderCounts.merge(state.leader, 1, Integer::sum);
-            });
+        .forEach((index, state) -> {
+          PartitionFacts facts =
+              new PartitionFacts(
+                  index,
+                  state.leader,
+                  state.leaderEpoch,
+                  Replicas.toList(state.replicas),
+                  Replicas.toList(state.isr),
+                  Replicas.toList(state.addingReplicas));
+          all.add(facts);
+          partitions.add(new Partition(topic.name() + "-" + index, topic.name(), facts));
+          leaderCounts.merge(state.leader, 1, Integer::sum);
+        });
     Map<String, String> values = new HashMap<>();
     for (String key : TopicRules.KEYS) {
       configs.ofTopic(image, topic.name(), key).stream()

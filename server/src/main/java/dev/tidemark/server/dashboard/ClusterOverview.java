@@ -131,9 +131,8 @@ final class ClusterOverview {
         topics.size(),
         topics.stream().mapToInt(one -> one.counts().partitions()).sum(),
         topics.stream()
-            .flatMap(
-                topic ->
-                    topic.partitions().stream().filter(one -> !isServed(topic.name(), one, polled)))
+            .flatMap(topic ->
+                topic.partitions().stream().filter(one -> !isServed(topic.name(), one, polled)))
             .count(),
         topics.stream().mapToLong(one -> one.counts().underReplicated()).sum());
   }

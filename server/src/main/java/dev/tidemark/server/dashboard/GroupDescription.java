@@ -129,13 +129,12 @@ record GroupDescription(
     boolean consumes = group.protocolType().equals(ConsumerProtocol.PROTOCOL_TYPE);
     List<Member> members =
         group.members().stream()
-            .map(
-                one ->
-                    new Member(
-                        one.memberId(),
-                        one.clientId(),
-                        one.clientHost(),
-                        consumes ? assignment(one.memberAssignment()) : List.of()))
+            .map(one ->
+                new Member(
+                    one.memberId(),
+                    one.clientId(),
+                    one.clientHost(),
+                    consumes ? assignment(one.memberAssignment()) : List.of()))
             .toList();
     return new GroupDescription(group.groupId(), group.groupState(), "classic", members, committed);
   }
@@ -166,11 +165,9 @@ record GroupDescription(
       for (var topic : group.topics()) {
         topic.partitions().stream()
             .filter(one -> one.committedOffset() >= 0)
-            .forEach(
-                one ->
-                    offsets.put(
-                        new TopicPartition(topic.name(), one.partitionIndex()),
-                        one.committedOffset()));
+            .forEach(one ->
+                offsets.put(
+                    new TopicPartition(topic.name(), one.partitionIndex()), one.committedOffset()));
       }
       all.put(group.groupId(), offsets);
     }

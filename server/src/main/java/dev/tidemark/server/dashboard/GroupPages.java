@@ -93,11 +93,9 @@ record GroupPages(ClusterLayout layout, BrokerCalls calls, Viewer viewer) {
             allowed, this::coordinator, ids -> peer -> GroupDescription.fetch(peer, ids));
     GroupLag lag = new GroupLag(layout, calls, viewer, groups);
     Map<String, Row> rows = new LinkedHashMap<>();
-    listed.forEach(
-        one ->
-            rows.put(
-                one.groupId(),
-                new Row(one.groupId(), one.groupState(), List.of(), null, null, null)));
+    listed.forEach(one ->
+        rows.put(
+            one.groupId(), new Row(one.groupId(), one.groupState(), List.of(), null, null, null)));
     for (GroupDescription one : groups) {
       rows.put(
           one.id(),
@@ -116,21 +114,19 @@ record GroupPages(ClusterLayout layout, BrokerCalls calls, Viewer viewer) {
     viewer.require(DESCRIBE, GROUP, id);
     GroupDescription group =
         find(id)
-            .orElseThrow(
-                () ->
-                    new HttpException(
-                        HttpResponseStatus.NOT_FOUND,
-                        Errors.GROUP_ID_NOT_FOUND.name(),
-                        "There is no group " + id + "."));
+            .orElseThrow(() ->
+                new HttpException(
+                    HttpResponseStatus.NOT_FOUND,
+                    Errors.GROUP_ID_NOT_FOUND.name(),
+                    "There is no group " + id + "."));
     GroupLag lag = new GroupLag(layout, calls, viewer, List.of(group));
     List<GroupLag.Row> partitions =
         lag.rows(group).stream().sorted((a, b) -> LARGEST_FIRST.compare(a.lag(), b.lag())).toList();
     List<Member> members =
         group.members().stream()
-            .map(
-                one ->
-                    new Member(
-                        one.id(), one.clientId(), one.host(), lag.countVisible(one.assignment())))
+            .map(one ->
+                new Member(
+                    one.id(), one.clientId(), one.host(), lag.countVisible(one.assignment())))
             .sorted(Comparator.comparing(Member::id))
             .toList();
     return new Detail(

@@ -43,11 +43,10 @@ record LinkPages(
       comparing((LinkState.Partition one) -> one.problem() == null)
           .thenComparing(one -> !one.needsCatchingUp())
           // Mirrors that have caught up keep their order, so that their rows do not jump.
-          .thenComparingLong(
-              one ->
-                  one.needsCatchingUp()
-                      ? -Objects.requireNonNullElse(one.lagOffsets(), Long.MAX_VALUE)
-                      : 0);
+          .thenComparingLong(one ->
+              one.needsCatchingUp()
+                  ? -Objects.requireNonNullElse(one.lagOffsets(), Long.MAX_VALUE)
+                  : 0);
 
   /**
    * A link in the list. It has none of the link's configs.
@@ -116,11 +115,10 @@ record LinkPages(
     }
     return links.stream()
         .map(link -> LinkState.of(link, mirrorsOf(link), leaders, syncs.get(link.name())))
-        .map(
-            state ->
-                trends
-                    .computeIfAbsent(state.link().name(), name -> new LagTrend())
-                    .add(state, askedAtMs))
+        .map(state ->
+            trends
+                .computeIfAbsent(state.link().name(), name -> new LagTrend())
+                .add(state, askedAtMs))
         .toList();
   }
 

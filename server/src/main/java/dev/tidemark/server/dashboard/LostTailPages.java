@@ -41,9 +41,8 @@ record LostTailPages(ClusterLayout layout, BrokerCalls calls) {
             .toList();
     List<Row> shown =
         all.stream()
-            .filter(
-                row ->
-                    !filter.isEmpty() || isKnownLoss(row) || !Topic.isInternal(row.entry().topic()))
+            .filter(row ->
+                !filter.isEmpty() || isKnownLoss(row) || !Topic.isInternal(row.entry().topic()))
             .sorted(Comparator.comparing(Row::entry, LostTailCalls.worstFirst()))
             .toList();
     return new Listing(Page.of(shown, page), all.size() - shown.size());

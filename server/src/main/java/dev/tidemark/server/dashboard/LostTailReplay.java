@@ -55,12 +55,11 @@ record LostTailReplay(BrokerCalls.Peer leader, TopicPartition partition) {
         peer.lostTails().list(peer.node(), id.topic()).entries().stream()
             .filter(one -> LostTailId.of(brokerId, one).equals(id) && one.keptBytes() > 0)
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new HttpException(
-                        HttpResponseStatus.NOT_FOUND,
-                        "NOT_FOUND",
-                        "The broker has no records of this lost tail."));
+            .orElseThrow(() ->
+                new HttpException(
+                    HttpResponseStatus.NOT_FOUND,
+                    "NOT_FOUND",
+                    "The broker has no records of this lost tail."));
     if (entry.keptBytes() > MAX_BYTES || entry.endOffset() - entry.startOffset() > MAX_RECORDS) {
       throw HttpException.tooLarge(
           "The console replays up to 4 MiB and 10,000 records. Use 'tidemark lost-tail replay "
@@ -120,7 +119,7 @@ record LostTailReplay(BrokerCalls.Peer leader, TopicPartition partition) {
         if (System.nanoTime() - endNs > 0) {
           Change.check(Errors.REQUEST_TIMED_OUT.code(), "It took too long.");
         }
-        long unused = Change.produce(leader, partition, withoutProducer(batch));
+        long _ = Change.produce(leader, partition, withoutProducer(batch));
       } catch (HttpException e) {
         throw HttpException.unknownOutcome(
             Errors.UNKNOWN_SERVER_ERROR,

@@ -41,15 +41,14 @@ record MovesPage(Page<Row> moves, long bytesLeft) {
       var listed = new DescribableLogDirTopic().setTopic(topic.name());
       topic
           .partitions()
-          .forEach(
-              (index, state) -> {
-                if (state.addingReplicas.length + state.removingReplicas.length > 0) {
-                  moving.put(new TopicPartition(topic.name(), index), state);
-                  listed.partitions().add(index);
-                  brokers.add(state.leader);
-                  brokers.addAll(Replicas.toList(state.addingReplicas));
-                }
-              });
+          .forEach((index, state) -> {
+            if (state.addingReplicas.length + state.removingReplicas.length > 0) {
+              moving.put(new TopicPartition(topic.name(), index), state);
+              listed.partitions().add(index);
+              brokers.add(state.leader);
+              brokers.addAll(Replicas.toList(state.addingReplicas));
+            }
+          });
       if (!listed.partitions().isEmpty()) {
         request.topics().add(listed);
       }
@@ -66,24 +65,22 @@ record MovesPage(Page<Row> moves, long bytesLeft) {
                         new DescribeLogDirsResponseData()
                             .setResults(NodesPage.logDirs(peer, request)))));
     List<Row> rows = new ArrayList<>();
-    moving.forEach(
-        (id, state) -> {
-          IntToLongFunction bytes =
-              broker -> sizes.containsKey(broker) ? sizes.get(broker).bytesOf(id) : 0;
-          long left =
-              Arrays.stream(state.addingReplicas)
-                  .mapToLong(
-                      broker ->
-                          Math.max(0, bytes.applyAsLong(state.leader) - bytes.applyAsLong(broker)))
-                  .sum();
-          rows.add(
-              new Row(
-                  id.topic(),
-                  id.partition(),
-                  Replicas.toList(state.addingReplicas),
-                  Replicas.toList(state.removingReplicas),
-                  sizes.containsKey(state.leader) ? left : null));
-        });
+    moving.forEach((id, state) -> {
+      IntToLongFunction bytes =
+          broker -> sizes.containsKey(broker) ? sizes.get(broker).bytesOf(id) : 0;
+      long left =
+          Arrays.stream(state.addingReplicas)
+              .mapToLong(broker ->
+                  Math.max(0, bytes.applyAsLong(state.leader) - bytes.applyAsLong(broker)))
+              .sum();
+      rows.add(
+          new Row(
+              id.topic(),
+              id.partition(),
+              Replicas.toList(state.addingReplicas),
+              Replicas.toList(state.removingReplicas),
+              sizes.containsKey(state.leader) ? left : null));
+    });
     rows.sort(
         Comparator.comparingLong(Row::knownBytes)
             .reversed()

@@ -80,13 +80,12 @@ record NodesPage(ClusterLayout layout, BrokerCalls calls, Executor callers) {
     return new Report(
         Objects.requireNonNullElse(version, UNREPORTED_VERSION),
         directories.stream()
-            .map(
-                one ->
-                    new LogDir(
-                        one.logDir(),
-                        one.errorCode() == Errors.NONE.code(),
-                        one.totalBytes(),
-                        one.usableBytes()))
+            .map(one ->
+                new LogDir(
+                    one.logDir(),
+                    one.errorCode() == Errors.NONE.code(),
+                    one.totalBytes(),
+                    one.usableBytes()))
             .toList());
   }
 
@@ -121,10 +120,8 @@ record NodesPage(ClusterLayout layout, BrokerCalls calls, Executor callers) {
           quorum.leaderEpoch(),
           quorum.highWatermark(),
           Stream.concat(quorum.currentVoters().stream(), quorum.observers().stream())
-              .map(
-                  one ->
-                      member(
-                          one, quorum.currentVoters().contains(one), quorum.highWatermark(), nowMs))
+              .map(one ->
+                  member(one, quorum.currentVoters().contains(one), quorum.highWatermark(), nowMs))
               .sorted(
                   Comparator.comparing((Member one) -> !one.voter()).thenComparingInt(Member::id))
               .toList());

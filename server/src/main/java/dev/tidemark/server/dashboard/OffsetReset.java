@@ -33,12 +33,11 @@ record OffsetReset(PageRoutes.Request in, GroupDescription group, String topic) 
     GroupDescription group =
         in.groups()
             .find(id)
-            .orElseThrow(
-                () ->
-                    new HttpException(
-                        HttpResponseStatus.NOT_FOUND,
-                        Errors.GROUP_ID_NOT_FOUND.name(),
-                        "There is no group " + id + "."));
+            .orElseThrow(() ->
+                new HttpException(
+                    HttpResponseStatus.NOT_FOUND,
+                    Errors.GROUP_ID_NOT_FOUND.name(),
+                    "There is no group " + id + "."));
     if (!group.members().isEmpty()) {
       Change.check(
           Errors.NON_EMPTY_GROUP.code(), "The group has members. Stop its consumers first.");
@@ -111,14 +110,12 @@ record OffsetReset(PageRoutes.Request in, GroupDescription group, String topic) 
     Map<TopicPartition, Long> found =
         new LogOffsets(in.layout(), in.calls()).at(Set.copyOf(partitions), timestamp);
     return partitions.stream()
-        .map(
-            one ->
-                Optional.ofNullable(found.get(one))
-                    .orElseThrow(
-                        () ->
-                            HttpException.unavailable(
-                                Errors.LEADER_NOT_AVAILABLE,
-                                "No leader of " + one + " responds, so nothing was changed.")))
+        .map(one ->
+            Optional.ofNullable(found.get(one))
+                .orElseThrow(() ->
+                    HttpException.unavailable(
+                        Errors.LEADER_NOT_AVAILABLE,
+                        "No leader of " + one + " responds, so nothing was changed.")))
         .toList();
   }
 
@@ -130,13 +127,12 @@ record OffsetReset(PageRoutes.Request in, GroupDescription group, String topic) 
       return;
     }
     var one = new OffsetCommitRequestData.OffsetCommitRequestTopic().setName(topic);
-    offsets.forEach(
-        (index, offset) ->
-            one.partitions()
-                .add(
-                    new OffsetCommitRequestData.OffsetCommitRequestPartition()
-                        .setPartitionIndex(index)
-                        .setCommittedOffset(offset)));
+    offsets.forEach((index, offset) ->
+        one.partitions()
+            .add(
+                new OffsetCommitRequestData.OffsetCommitRequestPartition()
+                    .setPartitionIndex(index)
+                    .setCommittedOffset(offset)));
     var response =
         (OffsetCommitResponseData)
             Change.send(
@@ -145,36 +141,30 @@ record OffsetReset(PageRoutes.Request in, GroupDescription group, String topic) 
                 COMMIT_VERSION);
     response
         .topics()
-        .forEach(
-            result ->
-                result
-                    .partitions()
-                    .forEach(partition -> Change.check(partition.errorCode(), null)));
+        .forEach(result ->
+            result.partitions().forEach(partition -> Change.check(partition.errorCode(), null)));
   }
 
   private void commitShare(BrokerCalls.Peer coordinator, Map<Integer, Long> offsets) {
     var one =
         new AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic()
             .setTopicName(topic);
-    offsets.forEach(
-        (index, offset) ->
-            one.partitions()
-                .add(
-                    new AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition()
-                        .setPartitionIndex(index)
-                        .setStartOffset(offset)));
+    offsets.forEach((index, offset) ->
+        one.partitions()
+            .add(
+                new AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition()
+                    .setPartitionIndex(index)
+                    .setStartOffset(offset)));
     var request = new AlterShareGroupOffsetsRequestData().setGroupId(group.id());
     request.topics().add(one);
     var response = (AlterShareGroupOffsetsResponseData) Change.send(coordinator, request, 0);
     Change.check(response.errorCode(), response.errorMessage());
     response
         .responses()
-        .forEach(
-            result ->
-                result
-                    .partitions()
-                    .forEach(
-                        partition ->
-                            Change.check(partition.errorCode(), partition.errorMessage())));
+        .forEach(result ->
+            result
+                .partitions()
+                .forEach(
+                    partition -> Change.check(partition.errorCode(), partition.errorMessage())));
   }
 }

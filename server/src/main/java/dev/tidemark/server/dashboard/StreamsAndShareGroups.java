@@ -40,10 +40,9 @@ final class StreamsAndShareGroups {
       if (exists(group.errorCode())) {
         List<Member> members =
             group.members().stream()
-                .map(
-                    one ->
-                        new Member(
-                            one.memberId(), one.clientId(), one.clientHost(), inputsOf(group, one)))
+                .map(one ->
+                    new Member(
+                        one.memberId(), one.clientId(), one.clientHost(), inputsOf(group, one)))
                 .toList();
         groups.add(
             new GroupDescription(
@@ -91,16 +90,12 @@ final class StreamsAndShareGroups {
     for (var tasks : member.assignment().activeTasks()) {
       group.topology().subtopologies().stream()
           .filter(one -> one.subtopologyId().equals(tasks.subtopologyId()))
-          .flatMap(
-              one ->
-                  Stream.concat(
-                      one.sourceTopics().stream(),
-                      one.repartitionSourceTopics().stream().map(topic -> topic.name())))
-          .forEach(
-              topic ->
-                  tasks
-                      .partitions()
-                      .forEach(index -> inputs.add(new TopicPartition(topic, index))));
+          .flatMap(one ->
+              Stream.concat(
+                  one.sourceTopics().stream(),
+                  one.repartitionSourceTopics().stream().map(topic -> topic.name())))
+          .forEach(topic ->
+              tasks.partitions().forEach(index -> inputs.add(new TopicPartition(topic, index))));
     }
     return inputs;
   }
@@ -130,18 +125,16 @@ final class StreamsAndShareGroups {
     }
     List<Member> members =
         group.members().stream()
-            .map(
-                one ->
-                    new Member(
-                        one.memberId(),
-                        one.clientId(),
-                        one.clientHost(),
-                        one.assignment().topicPartitions().stream()
-                            .flatMap(
-                                topic ->
-                                    topic.partitions().stream()
-                                        .map(index -> new TopicPartition(topic.topicName(), index)))
-                            .toList()))
+            .map(one ->
+                new Member(
+                    one.memberId(),
+                    one.clientId(),
+                    one.clientHost(),
+                    one.assignment().topicPartitions().stream()
+                        .flatMap(topic ->
+                            topic.partitions().stream()
+                                .map(index -> new TopicPartition(topic.topicName(), index)))
+                        .toList()))
             .toList();
     return new GroupDescription(
         group.groupId(),

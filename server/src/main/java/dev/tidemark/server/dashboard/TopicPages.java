@@ -149,12 +149,11 @@ record TopicPages(ClusterLayout layout, BrokerCalls calls, Viewer viewer) {
         viewer.allowed(DESCRIBE_CONFIGS, TOPIC, topics.stream().map(TopicLayout::name).toList());
     Map<String, Long> sizes = viewer.mayDescribeCluster() ? sizes(topics) : null;
     return topics.stream()
-        .map(
-            topic ->
-                new Row(
-                    topic.counts(),
-                    sizes == null ? null : sizes.getOrDefault(topic.name(), 0L),
-                    configurable.contains(topic.name()) ? topic.rules() : null))
+        .map(topic ->
+            new Row(
+                topic.counts(),
+                sizes == null ? null : sizes.getOrDefault(topic.name(), 0L),
+                configurable.contains(topic.name()) ? topic.rules() : null))
         .toList();
   }
 

@@ -45,9 +45,8 @@ record TransactionsPage(ClusterLayout layout, BrokerCalls calls, Viewer viewer) 
             .stream()
             .filter(one -> one.transactionalId().contains(filter))
             .sorted(
-                Comparator.comparing(
-                        (ListTransactionsResponseData.TransactionState one) ->
-                            !OPEN.contains(one.transactionState()))
+                Comparator.comparing((ListTransactionsResponseData.TransactionState one) ->
+                        !OPEN.contains(one.transactionState()))
                     .thenComparing(one -> one.transactionalId()))
             .map(one -> one.transactionalId())
             .distinct()

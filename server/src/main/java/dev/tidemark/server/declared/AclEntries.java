@@ -118,11 +118,10 @@ final class AclEntries {
           NAMED_OPERATIONS.stream()
               .filter(one -> one.name().replace("_", "").equalsIgnoreCase(plain))
               .findFirst()
-              .orElseThrow(
-                  () ->
-                      value.error(
-                          "'%s' is not an operation; use %s"
-                              .formatted(name, words(NAMED_OPERATIONS)))));
+              .orElseThrow(() ->
+                  value.error(
+                      "'%s' is not an operation; use %s"
+                          .formatted(name, words(NAMED_OPERATIONS)))));
     }
     return all;
   }
@@ -140,12 +139,11 @@ final class AclEntries {
           .add(word(acl.entry().operation()));
     }
     List<Map<String, Object>> entries = new ArrayList<>();
-    operations.forEach(
-        (fields, words) -> {
-          Map<String, Object> entry = new LinkedHashMap<>(fields);
-          entry.put(OPERATIONS, words);
-          entries.add(entry);
-        });
+    operations.forEach((fields, words) -> {
+      Map<String, Object> entry = new LinkedHashMap<>(fields);
+      entry.put(OPERATIONS, words);
+      entries.add(entry);
+    });
     return entries;
   }
 

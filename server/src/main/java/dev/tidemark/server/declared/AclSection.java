@@ -31,17 +31,16 @@ final class AclSection implements Section {
       Set<AclBinding> existing,
       Optional<String> ownPrincipal,
       Difference difference) {
-    declared.forEach(
-        (acl, place) -> {
-          if (!existing.contains(acl)) {
-            String problem = problemWith(acl);
-            if (problem != null) {
-              difference.problems.add(place + ": " + problem);
-            }
-            added.add(acl);
-            difference.changes.add(change(Action.ADD, acl));
-          }
-        });
+    declared.forEach((acl, place) -> {
+      if (!existing.contains(acl)) {
+        String problem = problemWith(acl);
+        if (problem != null) {
+          difference.problems.add(place + ": " + problem);
+        }
+        added.add(acl);
+        difference.changes.add(change(Action.ADD, acl));
+      }
+    });
     for (AclBinding acl :
         AclEntries.sorted(existing.stream().filter(one -> !declared.containsKey(one)).toList())) {
       if (difference.prunes(Kind.ACLS)
@@ -143,7 +142,7 @@ final class AclSection implements Section {
   public void delete(Admin admin, Problems problems)
       throws DeclarationException, InterruptedException {
     for (List<AclBinding> batch : AdminCalls.batches(deleted, acl -> 1)) {
-      Collection<AclBinding> unused =
+      Collection<AclBinding> _ =
           AdminCalls.await(
               admin.deleteAcls(batch.stream().map(AclBinding::toFilter).toList()).all(),
               "delete the ACLs");

@@ -71,12 +71,11 @@ public final class ClusterReader implements ClusterView {
           case QUOTAS -> quotas.putAll(quotas());
           default ->
               topics(topicNames().stream().filter(name -> !isSystemTopic(name)).toList())
-                  .forEach(
-                      (name, one) ->
-                          topics.put(
-                              name,
-                              new DeclaredTopic(
-                                  one.partitions(), one.replicationFactor(), one.configs())));
+                  .forEach((name, one) ->
+                      topics.put(
+                          name,
+                          new DeclaredTopic(
+                              one.partitions(), one.replicationFactor(), one.configs())));
         }
         sections.add(kind.section());
       } catch (DeclarationException e) {
@@ -172,13 +171,12 @@ public final class ClusterReader implements ClusterView {
     // A partition that is being moved has its old and its new replicas.
     int replicas =
         topic.partitions().stream()
-            .mapToInt(
-                one -> {
-                  var move = moves.get(new TopicPartition(topic.name(), one.partition()));
-                  return move == null
-                      ? one.replicas().size()
-                      : move.replicas().size() - move.removingReplicas().size();
-                })
+            .mapToInt(one -> {
+              var move = moves.get(new TopicPartition(topic.name(), one.partition()));
+              return move == null
+                  ? one.replicas().size()
+                  : move.replicas().size() - move.removingReplicas().size();
+            })
             .min()
             .orElse(1);
     Set<AclOperation> allowed = topic.authorizedOperations();
@@ -206,13 +204,11 @@ public final class ClusterReader implements ClusterView {
       throws DeclarationException, InterruptedException {
     Map<String, Map<ScramMechanism, Integer>> users = new TreeMap<>();
     AdminCalls.await(admin.describeUserScramCredentials().all(), "list the users")
-        .forEach(
-            (name, user) -> {
-              Map<ScramMechanism, Integer> credentials = new EnumMap<>(ScramMechanism.class);
-              user.credentialInfos()
-                  .forEach(one -> credentials.put(one.mechanism(), one.iterations()));
-              users.put(name, credentials);
-            });
+        .forEach((name, user) -> {
+          Map<ScramMechanism, Integer> credentials = new EnumMap<>(ScramMechanism.class);
+          user.credentialInfos().forEach(one -> credentials.put(one.mechanism(), one.iterations()));
+          users.put(name, credentials);
+        });
     return users;
   }
 

@@ -84,18 +84,17 @@ public final class DeclarationFile {
     Set<Kind> sections = EnumSet.noneOf(Kind.class);
     List<String> names = SECTIONS.stream().map(Kind::toString).toList();
     root.entries()
-        .forEach(
-            (name, value) -> {
-              if (!names.contains(name)) {
-                if (!name.startsWith(EXTENSION)) {
-                  problems.add(String.valueOf(value.unknownIn("the file", names).getMessage()));
-                }
-              } else if (!value.isEmpty()) {
-                Kind section = SECTIONS.get(names.indexOf(name));
-                sections.add(section);
-                attempt(() -> readSection(section, value));
-              }
-            });
+        .forEach((name, value) -> {
+          if (!names.contains(name)) {
+            if (!name.startsWith(EXTENSION)) {
+              problems.add(String.valueOf(value.unknownIn("the file", names).getMessage()));
+            }
+          } else if (!value.isEmpty()) {
+            Kind section = SECTIONS.get(names.indexOf(name));
+            sections.add(section);
+            attempt(() -> readSection(section, value));
+          }
+        });
     problems.throwIfAny("Nothing was changed. docs/run/apply.md describes the file.");
     return new Declaration(sections, topics, users, acls, quotas);
   }

@@ -76,16 +76,15 @@ public final class DeclarationText {
 
   private static Map<String, Object> topics(Map<String, DeclaredTopic> topics) {
     Map<String, Object> all = new TreeMap<>();
-    topics.forEach(
-        (name, topic) -> {
-          Map<String, Object> fields = new LinkedHashMap<>();
-          putIfSet(fields, DeclarationFile.PARTITIONS, topic.partitions());
-          putIfSet(fields, DeclarationFile.REPLICATION_FACTOR, topic.replicationFactor());
-          if (!topic.configs().isEmpty()) {
-            fields.put(DeclarationFile.CONFIGS, new TreeMap<>(topic.configs()));
-          }
-          all.put(name, fields);
-        });
+    topics.forEach((name, topic) -> {
+      Map<String, Object> fields = new LinkedHashMap<>();
+      putIfSet(fields, DeclarationFile.PARTITIONS, topic.partitions());
+      putIfSet(fields, DeclarationFile.REPLICATION_FACTOR, topic.replicationFactor());
+      if (!topic.configs().isEmpty()) {
+        fields.put(DeclarationFile.CONFIGS, new TreeMap<>(topic.configs()));
+      }
+      all.put(name, fields);
+    });
     return all;
   }
 
@@ -100,23 +99,22 @@ public final class DeclarationText {
     Map<String, Object> all = new LinkedHashMap<>();
     Set<String> variables = new HashSet<>();
     new TreeMap<>(users)
-        .forEach(
-            (name, user) -> {
-              String base = "PASSWORD_" + name.toUpperCase(Locale.ROOT).replaceAll("\\W", "_");
-              String variable = base;
-              for (int number = 2; !variables.add(variable); number++) {
-                variable = base + "_" + number;
-              }
-              Map<String, Object> fields = new LinkedHashMap<>();
-              fields.put(DeclarationFile.PASSWORD_ENV, variable);
-              fields.put(
-                  DeclarationFile.MECHANISMS,
-                  user.mechanisms().stream().sorted().map(ScramMechanism::mechanismName).toList());
-              if (!Objects.equals(user.iterations(), DeclaredUser.MIN_ITERATIONS)) {
-                putIfSet(fields, DeclarationFile.ITERATIONS, user.iterations());
-              }
-              all.put(name, fields);
-            });
+        .forEach((name, user) -> {
+          String base = "PASSWORD_" + name.toUpperCase(Locale.ROOT).replaceAll("\\W", "_");
+          String variable = base;
+          for (int number = 2; !variables.add(variable); number++) {
+            variable = base + "_" + number;
+          }
+          Map<String, Object> fields = new LinkedHashMap<>();
+          fields.put(DeclarationFile.PASSWORD_ENV, variable);
+          fields.put(
+              DeclarationFile.MECHANISMS,
+              user.mechanisms().stream().sorted().map(ScramMechanism::mechanismName).toList());
+          if (!Objects.equals(user.iterations(), DeclaredUser.MIN_ITERATIONS)) {
+            putIfSet(fields, DeclarationFile.ITERATIONS, user.iterations());
+          }
+          all.put(name, fields);
+        });
     return all;
   }
 }

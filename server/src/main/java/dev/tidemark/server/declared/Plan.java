@@ -137,7 +137,7 @@ public final class Plan {
    * everything else has succeeded.
    */
   public void apply() throws DeclarationException, InterruptedException {
-    List<Integer> unused = apply(Map.of(ANY_BROKER, new ClusterReader(admin)));
+    List<Integer> _ = apply(Map.of(ANY_BROKER, new ClusterReader(admin)));
   }
 
   /**

@@ -80,12 +80,11 @@ final class QuotaEntries {
     List<Map<String, Object>> entries = new ArrayList<>();
     quotas.entrySet().stream()
         .sorted(Comparator.comparing(one -> describe(one.getKey())))
-        .forEach(
-            one -> {
-              Map<String, Object> entry = fields(one.getKey());
-              new TreeMap<>(one.getValue()).forEach((key, value) -> entry.put(key, text(value)));
-              entries.add(entry);
-            });
+        .forEach(one -> {
+          Map<String, Object> entry = fields(one.getKey());
+          new TreeMap<>(one.getValue()).forEach((key, value) -> entry.put(key, text(value)));
+          entries.add(entry);
+        });
     return entries;
   }
 

@@ -20,9 +20,8 @@ final class QuotaSection implements Section {
       Map<ClientQuotaEntity, Map<String, Double>> declared,
       Map<ClientQuotaEntity, Map<String, Double>> existing,
       Difference difference) {
-    declared.forEach(
-        (entity, quotas) ->
-            compare(entity, quotas, existing.getOrDefault(entity, Map.of()), difference));
+    declared.forEach((entity, quotas) ->
+        compare(entity, quotas, existing.getOrDefault(entity, Map.of()), difference));
     existing.entrySet().stream()
         .filter(one -> !declared.containsKey(one.getKey()))
         .sorted(Comparator.comparing(one -> QuotaEntries.describe(one.getKey())))
@@ -37,41 +36,37 @@ final class QuotaSection implements Section {
     String name = QuotaEntries.describe(entity);
     List<ClientQuotaAlteration.Op> sets = new ArrayList<>();
     List<ClientQuotaAlteration.Op> deletions = new ArrayList<>();
-    declared.forEach(
-        (key, value) -> {
-          Double before = existing.get(key);
-          if (value.equals(before)) {
-            return;
-          }
-          if (String.valueOf(entity.entries().get(ClientQuotaEntity.USER)).startsWith("User:")) {
-            difference.problems.add("quota for " + name + ": leave out the prefix User:");
-          }
-          if (entity.entries().containsValue("*") || entity.entries().containsValue("<default>")) {
-            difference.problems.add(
-                "quota for "
-                    + name
-                    + ": that is taken as a name; for all, write 'default-user: true' or 'default-client-id: true'");
-          }
-          sets.add(new ClientQuotaAlteration.Op(key, value));
-          String old = before == null ? "" : QuotaEntries.text(before) + " -> ";
-          difference.changes.add(
-              Change.of(
-                  before == null ? Action.ADD : Action.CHANGE,
-                  Kind.QUOTAS,
-                  name,
-                  key + " " + old + QuotaEntries.text(value)));
-        });
+    declared.forEach((key, value) -> {
+      Double before = existing.get(key);
+      if (value.equals(before)) {
+        return;
+      }
+      if (String.valueOf(entity.entries().get(ClientQuotaEntity.USER)).startsWith("User:")) {
+        difference.problems.add("quota for " + name + ": leave out the prefix User:");
+      }
+      if (entity.entries().containsValue("*") || entity.entries().containsValue("<default>")) {
+        difference.problems.add(
+            "quota for "
+                + name
+                + ": that is taken as a name; for all, write 'default-user: true' or 'default-client-id: true'");
+      }
+      sets.add(new ClientQuotaAlteration.Op(key, value));
+      String old = before == null ? "" : QuotaEntries.text(before) + " -> ";
+      difference.changes.add(
+          Change.of(
+              before == null ? Action.ADD : Action.CHANGE,
+              Kind.QUOTAS,
+              name,
+              key + " " + old + QuotaEntries.text(value)));
+    });
     new TreeMap<>(existing)
-        .forEach(
-            (key, value) -> {
-              if (!declared.containsKey(key)
-                  && difference.deletes(Kind.QUOTAS, key + " of " + name)) {
-                deletions.add(new ClientQuotaAlteration.Op(key, null));
-                difference.changes.add(
-                    Change.of(
-                        Action.DELETE, Kind.QUOTAS, name, key + " " + QuotaEntries.text(value)));
-              }
-            });
+        .forEach((key, value) -> {
+          if (!declared.containsKey(key) && difference.deletes(Kind.QUOTAS, key + " of " + name)) {
+            deletions.add(new ClientQuotaAlteration.Op(key, null));
+            difference.changes.add(
+                Change.of(Action.DELETE, Kind.QUOTAS, name, key + " " + QuotaEntries.text(value)));
+          }
+        });
     if (!sets.isEmpty()) {
       set.add(new ClientQuotaAlteration(entity, sets));
     }

@@ -68,7 +68,7 @@ public final class ScramLogins implements Logins {
             .formatted(ScramLoginModule.class.getName(), quoted(user), quoted(password)));
     String address = configs.getOrDefault("bootstrap.servers", "");
     try (Caller caller = Caller.of(login)) {
-      ApiMessage unused =
+      ApiMessage _ =
           caller.call(
               Utils.getHost(address), Utils.getPort(address), new ApiVersionsRequestData(), 0);
       return false;

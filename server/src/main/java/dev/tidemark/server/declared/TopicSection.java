@@ -38,21 +38,19 @@ final class TopicSection implements Section {
       throws DeclarationException, InterruptedException {
     this.difference = difference;
     Set<String> names = cluster.topicNames();
-    names.removeIf(
-        name ->
-            !declared.containsKey(name)
-                && (ClusterReader.isSystemTopic(name) || !difference.deletes(Kind.TOPICS, name)));
+    names.removeIf(name ->
+        !declared.containsKey(name)
+            && (ClusterReader.isSystemTopic(name) || !difference.deletes(Kind.TOPICS, name)));
     Map<String, ExistingTopic> existing = cluster.topics(names);
-    declared.forEach(
-        (name, topic) -> {
-          ExistingTopic found = existing.remove(name);
-          if (found == null) {
-            add(name, topic);
-          } else {
-            compareSize(name, topic, found);
-            compareConfigs(name, topic.configs(), found);
-          }
-        });
+    declared.forEach((name, topic) -> {
+      ExistingTopic found = existing.remove(name);
+      if (found == null) {
+        add(name, topic);
+      } else {
+        compareSize(name, topic, found);
+        compareConfigs(name, topic.configs(), found);
+      }
+    });
     existing.forEach(this::prune);
   }
 
@@ -94,15 +92,14 @@ final class TopicSection implements Section {
   }
 
   private void compareConfigs(String name, Map<String, String> configs, ExistingTopic found) {
-    configs.forEach(
-        (key, value) -> {
-          String own = found.configs().get(key);
-          // The controller stores no slack of 0.
-          boolean isUnset = own == null && key.equals(CommitConfig.SLACK) && isSame("0", value);
-          if (!isUnset && (own == null || !isSame(own, value))) {
-            configure(name, key, value, found);
-          }
-        });
+    configs.forEach((key, value) -> {
+      String own = found.configs().get(key);
+      // The controller stores no slack of 0.
+      boolean isUnset = own == null && key.equals(CommitConfig.SLACK) && isSame("0", value);
+      if (!isUnset && (own == null || !isSame(own, value))) {
+        configure(name, key, value, found);
+      }
+    });
     // The controller gives a topic under quorum commit a min ISR of its own.
     boolean needsMinIsr =
         !isSame("0", configs.getOrDefault(CommitConfig.SLACK, "0"))

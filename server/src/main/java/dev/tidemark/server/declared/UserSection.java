@@ -46,22 +46,20 @@ final class UserSection implements Section {
     this.difference = difference;
     this.ownUser = options.logins().ownUser();
     declared.forEach((name, user) -> compare(name, user, existing.getOrDefault(name, Map.of())));
-    existing.forEach(
-        (name, credentials) -> {
-          DeclaredUser user = declared.get(name);
-          if (user == null) {
-            prune(name, credentials.keySet(), "");
-          } else if (!user.mechanisms().isEmpty()) {
-            credentials.keySet().stream()
-                .filter(one -> !user.mechanisms().contains(one))
-                .forEach(one -> prune(name, Set.of(one), one.mechanismName()));
-          }
-        });
-    unchecked.forEach(
-        (reason, names) ->
-            difference.notes.add(
-                "The password of %s was not compared: %s."
-                    .formatted(Phrases.firstAndCount(names), reason)));
+    existing.forEach((name, credentials) -> {
+      DeclaredUser user = declared.get(name);
+      if (user == null) {
+        prune(name, credentials.keySet(), "");
+      } else if (!user.mechanisms().isEmpty()) {
+        credentials.keySet().stream()
+            .filter(one -> !user.mechanisms().contains(one))
+            .forEach(one -> prune(name, Set.of(one), one.mechanismName()));
+      }
+    });
+    unchecked.forEach((reason, names) ->
+        difference.notes.add(
+            "The password of %s was not compared: %s."
+                .formatted(Phrases.firstAndCount(names), reason)));
   }
 
   private void compare(String name, DeclaredUser user, Map<ScramMechanism, Integer> existing) {
@@ -212,12 +210,11 @@ final class UserSection implements Section {
         set.stream()
             .filter(own -> isOwn(own.user()))
             .sorted(
-                Comparator.comparing(
-                    own ->
-                        options
-                            .logins()
-                            .mechanism()
-                            .equals(Optional.of(own.credentialInfo().mechanism()))))
+                Comparator.comparing(own ->
+                    options
+                        .logins()
+                        .mechanism()
+                        .equals(Optional.of(own.credentialInfo().mechanism()))))
             .toList()) {
       send(admin, List.of(one), own -> own.credentialInfo().mechanism(), problems);
     }

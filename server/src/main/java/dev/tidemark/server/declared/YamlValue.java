@@ -2,6 +2,7 @@ package dev.tidemark.server.declared;
 
 import dev.tidemark.config.NearestName;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -217,7 +218,7 @@ final class YamlValue {
       source.entries(depth + 1).forEach(entries::putIfAbsent);
     }
     merged.put(node, entries);
-    return entries;
+    return Collections.unmodifiableMap(entries);
   }
 
   /** The entries of a mapping that may have only these keys. */

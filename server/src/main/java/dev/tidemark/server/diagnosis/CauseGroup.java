@@ -91,15 +91,14 @@ record CauseGroup(Observation root, List<Observation> consequences) {
   Cause summary() {
     List<String> lines = new ArrayList<>();
     byCheck(one -> !one.isInternal() && !one.isHidden())
-        .forEach(
-            (check, all) -> {
-              all.stream()
-                  .limit(MAX_LISTED_PER_CHECK)
-                  .forEach(one -> lines.add(check + " " + one.subject() + ": " + one.problem()));
-              if (all.size() > MAX_LISTED_PER_CHECK) {
-                lines.add(check + ": " + (all.size() - MAX_LISTED_PER_CHECK) + " more.");
-              }
-            });
+        .forEach((check, all) -> {
+          all.stream()
+              .limit(MAX_LISTED_PER_CHECK)
+              .forEach(one -> lines.add(check + " " + one.subject() + ": " + one.problem()));
+          if (all.size() > MAX_LISTED_PER_CHECK) {
+            lines.add(check + ": " + (all.size() - MAX_LISTED_PER_CHECK) + " more.");
+          }
+        });
     counts(one -> !one.isInternal() && one.isHidden())
         .ifPresent(counts -> lines.add("In topics that ACLs hide: " + counts + "."));
     counts(Observation::isInternal)

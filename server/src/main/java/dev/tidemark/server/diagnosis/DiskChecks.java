@@ -96,9 +96,8 @@ final class DiskChecks {
     long topicBytes = dir.topics().stream().mapToLong(DiskChecks::bytes).sum();
     DescribeLogDirsTopic largest =
         dir.topics().stream()
-            .filter(
-                one ->
-                    !Topic.isInternal(one.name()) && survey.topicConfigs().containsKey(one.name()))
+            .filter(one ->
+                !Topic.isInternal(one.name()) && survey.topicConfigs().containsKey(one.name()))
             .max(Comparator.comparingLong(DiskChecks::bytes))
             .orElse(null);
     boolean isMostlyTopics = 2 * topicBytes >= dir.totalBytes() - dir.usableBytes();
@@ -154,10 +153,9 @@ final class DiskChecks {
     long segmentBytes = Long.parseLong(configs.getOrDefault("segment.bytes", "0"));
     long closedBytes =
         topic.partitions().stream()
-            .mapToLong(
-                one ->
-                    PrivateField.CLOSED_BYTES.longIn(
-                        one, Math.max(0, one.partitionSize() - segmentBytes)))
+            .mapToLong(one ->
+                PrivateField.CLOSED_BYTES.longIn(
+                    one, Math.max(0, one.partitionSize() - segmentBytes)))
             .sum();
     String advice =
         closedBytes > 0

@@ -13,6 +13,7 @@ import dev.tidemark.server.survey.LostTailCalls;
 import dev.tidemark.server.survey.Survey;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -122,7 +123,7 @@ public final class Doctor {
         gaps.add("Broker " + node.id() + " is too old to report " + checks + ".");
       }
     }
-    return gaps;
+    return Collections.unmodifiableList(gaps);
   }
 
   private static Finding hanging(HangingTransaction transaction) {

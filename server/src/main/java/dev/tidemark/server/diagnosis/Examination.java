@@ -55,11 +55,9 @@ record Examination(
         .forEach((operation, named) -> topics.put(operation, allowed.apply(operation, named)));
     return with(
         groups.stream()
-            .map(
-                group ->
-                    group.seenWith(
-                        one ->
-                            topics.getOrDefault(one.operation(), Set.of()).contains(one.topic())))
+            .map(group ->
+                group.seenWith(
+                    one -> topics.getOrDefault(one.operation(), Set.of()).contains(one.topic())))
             .toList());
   }
 

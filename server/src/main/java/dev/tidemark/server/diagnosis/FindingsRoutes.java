@@ -142,15 +142,14 @@ public final class FindingsRoutes {
   private static HttpReply metrics(Diagnosis diagnosis) {
     List<List<String>> series =
         worst(diagnosis).stream()
-            .map(
-                one ->
-                    List.of(
-                        "check",
-                        one.check(),
-                        "severity",
-                        one.severity().name().toLowerCase(Locale.ROOT),
-                        "subject",
-                        one.subject()))
+            .map(one ->
+                List.of(
+                    "check",
+                    one.check(),
+                    "severity",
+                    one.severity().name().toLowerCase(Locale.ROOT),
+                    "subject",
+                    one.subject()))
             .distinct()
             .toList();
     Scrape scrape = Scrape.empty();

@@ -34,10 +34,8 @@ final class LostTailChecks {
             calls,
             survey,
             tailsById.values().stream()
-                .filter(
-                    tail ->
-                        tail.state() != LostTailEntry.State.EXACT
-                            && !Topic.isInternal(tail.topic()))
+                .filter(tail ->
+                    tail.state() != LostTailEntry.State.EXACT && !Topic.isInternal(tail.topic()))
                 .map(LostTailChecks::partitionOf)
                 .collect(Collectors.toSet()));
     Map<String, LostTailEntry> ordered = new LinkedHashMap<>();

@@ -109,10 +109,9 @@ final class NodeChecks {
     return survey.partitions().values().stream()
         .map(PartitionFacts::replicas)
         .filter(replicas -> replicas.contains(id))
-        .noneMatch(
-            replicas ->
-                replicas.size() > unfenced
-                    || replicas.stream().map(racks::get).distinct().count() > liveRacks);
+        .noneMatch(replicas ->
+            replicas.size() > unfenced
+                || replicas.stream().map(racks::get).distinct().count() > liveRacks);
   }
 
   private static Observation noController(Survey survey) {

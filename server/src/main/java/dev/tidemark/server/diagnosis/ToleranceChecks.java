@@ -99,23 +99,21 @@ final class ToleranceChecks {
   private static void checkInternalTopics(
       Map<String, Redundancy> internal, int expected, List<Observation> found) {
     int factor = 2 * expected + 1;
-    internal.forEach(
-        (topic, replicas) -> {
-          if (replicas.spareNodes() < expected && replicas.nodes().size() < factor) {
-            found.add(
-                Observation.of(
-                        Severity.WARNING,
-                        "weak-internal-topic",
-                        topic,
-                        "It can lose %s, although other topics can lose %d. Its groups or transactions stop first."
-                            .formatted(Tolerance.counted(replicas.spareNodes(), "node"), expected),
-                        "Add replicas.",
-                        SuggestedCommand.of(
-                            "topic set-replication-factor " + factor, topic, "--wait"))
-                    .in(topic, AclOperation.DESCRIBE_CONFIGS)
-                    .proving(new Fault.FewReplicas(topic)));
-          }
-        });
+    internal.forEach((topic, replicas) -> {
+      if (replicas.spareNodes() < expected && replicas.nodes().size() < factor) {
+        found.add(
+            Observation.of(
+                    Severity.WARNING,
+                    "weak-internal-topic",
+                    topic,
+                    "It can lose %s, although other topics can lose %d. Its groups or transactions stop first."
+                        .formatted(Tolerance.counted(replicas.spareNodes(), "node"), expected),
+                    "Add replicas.",
+                    SuggestedCommand.of("topic set-replication-factor " + factor, topic, "--wait"))
+                .in(topic, AclOperation.DESCRIBE_CONFIGS)
+                .proving(new Fault.FewReplicas(topic)));
+      }
+    });
   }
 
   /** Internal topics do not count, since they may have grown onto a new broker by themselves. */
@@ -131,20 +129,19 @@ final class ToleranceChecks {
     Set<Integer> used = new HashSet<>(replicas);
     survey
         .reports()
-        .forEach(
-            (id, report) -> {
-              if (!used.contains(id) && !report.isCordoned()) {
-                found.add(
-                    Observation.of(
-                            Severity.WARNING,
-                            "empty-broker",
-                            "broker " + id,
-                            "It has none of the %d replicas of the users' topics."
-                                .formatted(replicas.size()),
-                            "Give it its share.",
-                            "tidemark balance --wait")
-                        .grouped());
-              }
-            });
+        .forEach((id, report) -> {
+          if (!used.contains(id) && !report.isCordoned()) {
+            found.add(
+                Observation.of(
+                        Severity.WARNING,
+                        "empty-broker",
+                        "broker " + id,
+                        "It has none of the %d replicas of the users' topics."
+                            .formatted(replicas.size()),
+                        "Give it its share.",
+                        "tidemark balance --wait")
+                    .grouped());
+          }
+        });
   }
 }

@@ -29,34 +29,30 @@ final class TopicChecks {
     Map<Integer, List<TopicPartition>> missing = new TreeMap<>();
     survey
         .partitions()
-        .forEach(
-            (key, one) ->
-                outOfSync(one)
-                    .forEach(id -> missing.computeIfAbsent(id, any -> new ArrayList<>()).add(key)));
+        .forEach((key, one) ->
+            outOfSync(one)
+                .forEach(id -> missing.computeIfAbsent(id, any -> new ArrayList<>()).add(key)));
     Set<Fault> proven =
         found.stream().flatMap(one -> one.proves().stream()).collect(Collectors.toSet());
-    missing.forEach(
-        (id, partitions) -> {
-          partitions.sort(Comparator.comparing(one -> Topic.isInternal(one.topic())));
-          Observation behind =
-              Observation.of(
-                      Severity.WARNING,
-                      "under-replicated",
-                      "broker " + id,
-                      "It is not in the ISR of " + Phrases.firstAndCount(partitions) + ".",
-                      survey.isServing(id) ? "Let it catch up." : "Start it, and let it catch up.",
-                      survey.tidemark()
-                          ? "tidemark catch-up --broker " + id
-                          : "tidemark broker list")
-                  .naming(
-                      partitions.get(0).topic(),
-                      "It is not in the ISR of %d of its partitions.".formatted(partitions.size()))
-                  .proving(new Fault.OutOfSync(id))
-                  .causedBy(new Fault.NoController(), new Fault.Broker(id));
-          boolean allDiffer =
-              partitions.stream().allMatch(one -> proven.contains(new Fault.Replica(one, id)));
-          found.add(allDiffer ? behind.causedBy(new Fault.Replica(partitions.get(0), id)) : behind);
-        });
+    missing.forEach((id, partitions) -> {
+      partitions.sort(Comparator.comparing(one -> Topic.isInternal(one.topic())));
+      Observation behind =
+          Observation.of(
+                  Severity.WARNING,
+                  "under-replicated",
+                  "broker " + id,
+                  "It is not in the ISR of " + Phrases.firstAndCount(partitions) + ".",
+                  survey.isServing(id) ? "Let it catch up." : "Start it, and let it catch up.",
+                  survey.tidemark() ? "tidemark catch-up --broker " + id : "tidemark broker list")
+              .naming(
+                  partitions.get(0).topic(),
+                  "It is not in the ISR of %d of its partitions.".formatted(partitions.size()))
+              .proving(new Fault.OutOfSync(id))
+              .causedBy(new Fault.NoController(), new Fault.Broker(id));
+      boolean allDiffer =
+          partitions.stream().allMatch(one -> proven.contains(new Fault.Replica(one, id)));
+      found.add(allDiffer ? behind.causedBy(new Fault.Replica(partitions.get(0), id)) : behind);
+    });
   }
 
   /** This is only a warning, since the cluster does not know whether the command still runs. */
@@ -86,21 +82,19 @@ final class TopicChecks {
     Map<String, List<Fault>> underMinIsr = new HashMap<>();
     survey
         .partitions()
-        .forEach(
-            (key, one) -> {
-              if (one.leader() < 0) {
-                // Without a leader, no replica can catch up.
-                offline.computeIfAbsent(
-                    key.topic(),
-                    any ->
-                        Fault.ofReplicas(key, one.replicas()).stream()
-                            .filter(fault -> !(fault instanceof Fault.OutOfSync))
-                            .toList());
-              } else if (survey.rules(key.topic()).copiesNow(one) == 0) {
-                underMinIsr.computeIfAbsent(
-                    key.topic(), any -> Fault.ofReplicas(key, outOfSync(one)));
-              }
-            });
+        .forEach((key, one) -> {
+          if (one.leader() < 0) {
+            // Without a leader, no replica can catch up.
+            offline.computeIfAbsent(
+                key.topic(),
+                any ->
+                    Fault.ofReplicas(key, one.replicas()).stream()
+                        .filter(fault -> !(fault instanceof Fault.OutOfSync))
+                        .toList());
+          } else if (survey.rules(key.topic()).copiesNow(one) == 0) {
+            underMinIsr.computeIfAbsent(key.topic(), any -> Fault.ofReplicas(key, outOfSync(one)));
+          }
+        });
     Map<String, Map<String, List<Fault>>> suspects =
         Map.of("offline", offline, "under-min-isr", underMinIsr);
     for (Contract contract : survey.contracts()) {

@@ -40,7 +40,7 @@ public final class DescriptorPool {
    * in use.
    */
   void evictIfFull() {
-    boolean unused = shrinkTo(maxOpen - 1);
+    boolean _ = shrinkTo(maxOpen - 1);
   }
 
   /**

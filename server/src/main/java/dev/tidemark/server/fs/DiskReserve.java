@@ -75,13 +75,12 @@ public final class DiskReserve {
         .run(
             "reserve " + directory,
             () -> grow(shard.clock().monotonicMs()),
-            Reply.whenDone(
-                failure -> {
-                  if (failure != null) {
-                    LOG.debug("Cannot grow {}", file, failure);
-                  }
-                  shard.timers().schedule(CHECK_INTERVAL_MS, () -> maintain(shard));
-                }));
+            Reply.whenDone(failure -> {
+              if (failure != null) {
+                LOG.debug("Cannot grow {}", file, failure);
+              }
+              shard.timers().schedule(CHECK_INTERVAL_MS, () -> maintain(shard));
+            }));
   }
 
   private Path grow(long nowMs) throws IOException {

@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 
 /**
  * Estimates which ranges of a file are in the page cache: the tail that was written in the last
- * seconds, and ranges that were just loaded. Java 17 cannot query the kernel without mapping the
+ * seconds, and ranges that were just loaded. The JDK cannot query the kernel without mapping the
  * file. A false negative costs a reader one trip to a background thread; a false positive costs a
  * disk read on the shard.
  *

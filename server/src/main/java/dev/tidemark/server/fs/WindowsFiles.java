@@ -41,13 +41,12 @@ public final class WindowsFiles {
 
   /** Deletes a file or an empty directory if it exists; on Windows, once it is unused. */
   public static void delete(Path path) throws IOException {
-    var unused = whenUnused(path, () -> Files.deleteIfExists(path));
+    var _ = whenUnused(path, () -> Files.deleteIfExists(path));
   }
 
   /** Renames a file atomically over {@code target}; on Windows, once both are unused. */
   public static void replace(Path source, Path target) throws IOException {
-    var unused =
-        whenUnused(source, () -> Files.move(source, target, StandardCopyOption.ATOMIC_MOVE));
+    var _ = whenUnused(source, () -> Files.move(source, target, StandardCopyOption.ATOMIC_MOVE));
   }
 
   /**

@@ -123,7 +123,7 @@ public final class HttpCall {
 
   /** Runs {@code action} once the response is sent or the connection is closed. */
   public void whenEnded(Runnable action) {
-    var unused = ended.thenRun(action);
+    var _ = ended.thenRun(action);
   }
 
   void abandon() {

@@ -133,7 +133,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     enqueue((HttpObject) part);
     drain();
     if (waitingRequests > MAX_PIPELINED_REQUESTS || waitingBytes > MAX_WAITING_BYTES) {
-      var unused = channel.close();
+      var _ = channel.close();
     }
   }
 
@@ -210,7 +210,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
     if (part instanceof LastHttpContent) {
       transitionTo(State.HANDLING);
-      var unused =
+      var _ =
           router
               .handle(current)
               .thenAcceptAsync(
@@ -225,7 +225,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
    */
   private void authenticate(HttpCall current, HttpRequest head) {
     transitionTo(State.HANDLING);
-    var unused =
+    var _ =
         router
             .authenticate(current)
             .thenAcceptAsync(
@@ -253,8 +253,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
   private void sendContinueIfExpected(HttpRequest head) {
     if (HttpUtil.is100ContinueExpected(head)) {
-      var unused =
-          channel.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, CONTINUE));
+      var _ = channel.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, CONTINUE));
     }
   }
 
@@ -281,7 +280,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
     Objects.requireNonNull(call).releaseResponse();
     transitionTo(State.HANDLING);
-    var unused =
+    var _ =
         rest.next()
             .whenCompleteAsync(
                 (part, failure) -> {
@@ -305,7 +304,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     endCall();
     transitionTo(keepAlive ? State.IDLE : State.CLOSING);
     if (!keepAlive && channel instanceof DuplexChannel socket) {
-      var unused = socket.shutdownOutput();
+      var _ = socket.shutdownOutput();
     }
     drain();
   }
@@ -343,7 +342,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     LOG.atLevel(cause instanceof IOException ? Level.DEBUG : Level.ERROR)
         .setCause(cause)
         .log("Closing the HTTP connection from {}", channel.remoteAddress());
-    var unused = channel.close();
+    var _ = channel.close();
   }
 
   void close() {
@@ -353,6 +352,6 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     received.forEach(ReferenceCountUtil::release);
     received.clear();
     onEnded.accept(this);
-    var unused = channel.close();
+    var _ = channel.close();
   }
 }

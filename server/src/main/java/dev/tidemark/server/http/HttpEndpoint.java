@@ -67,7 +67,7 @@ public final class HttpEndpoint {
           .ifPresent(HttpConnection::close);
     }
     if (connections.size() >= MAX_CONNECTIONS) {
-      var unused = channel.close();
+      var _ = channel.close();
       return;
     }
     HttpConnection connection = new HttpConnection(channel, router, memory, connections::remove);

@@ -55,11 +55,10 @@ public final class HttpSecurity {
     return (config.usesHttps() && requiresCertificate(config, SecurityConfigs.HTTP_LISTENER))
         || (config.cluster().isBroker() ? all.clients() : all.controllers())
             .stream()
-                .anyMatch(
-                    one ->
-                        ListenerProtocols.usesSasl(one.securityProtocol())
-                            || (ListenerProtocols.usesTls(one.securityProtocol())
-                                && requiresCertificate(config, one.name())));
+                .anyMatch(one ->
+                    ListenerProtocols.usesSasl(one.securityProtocol())
+                        || (ListenerProtocols.usesTls(one.securityProtocol())
+                            && requiresCertificate(config, one.name())));
   }
 
   private static boolean requiresCertificate(BrokerConfig config, String listener) {

@@ -80,10 +80,9 @@ final class LeaderRelay {
         .thenCompose(
             http -> http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofPublisher()))
         .thenCompose(response -> reply(call, response))
-        .exceptionally(
-            failure -> {
-              throw error(call, location, Objects.requireNonNullElse(failure.getCause(), failure));
-            });
+        .exceptionally(failure -> {
+          throw error(call, location, Objects.requireNonNullElse(failure.getCause(), failure));
+        });
   }
 
   private static CompletableFuture<HttpReply> reply(
@@ -99,14 +98,13 @@ final class LeaderRelay {
         ? body.whole(new ByteArrayOutputStream())
             .thenApply(all -> new HttpReply(status, type, all, headers))
         : body.next()
-            .thenApply(
-                first ->
-                    new HttpReply(
-                        status,
-                        type,
-                        first,
-                        headers,
-                        () -> body.next().exceptionally(lost -> new byte[0])));
+            .thenApply(first ->
+                new HttpReply(
+                    status,
+                    type,
+                    first,
+                    headers,
+                    () -> body.next().exceptionally(lost -> new byte[0])));
   }
 
   private static HttpException error(HttpCall call, String location, Throwable cause) {

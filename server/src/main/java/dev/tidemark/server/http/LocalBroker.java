@@ -83,16 +83,15 @@ public final class LocalBroker {
                         "The broker did not respond within " + timeoutMs + " ms; see /livez.")),
             timeoutMs,
             TimeUnit.MILLISECONDS);
-    data.execute(
-        () -> {
-          try {
-            if (!result.isDone()) {
-              operation.accept(serving(), result);
-            }
-          } catch (RuntimeException e) {
-            result.completeExceptionally(e);
-          }
-        });
+    data.execute(() -> {
+      try {
+        if (!result.isDone()) {
+          operation.accept(serving(), result);
+        }
+      } catch (RuntimeException e) {
+        result.completeExceptionally(e);
+      }
+    });
     return result.whenComplete((value, failure) -> timeout.cancel(false));
   }
 

@@ -37,20 +37,18 @@ public final class Parameters {
     }
     new QueryStringDecoder(uri, UTF_8, MAX_PARAMETERS, true)
         .parameters()
-        .forEach(
-            (name, given) -> {
-              if (!route.query().contains(name)) {
-                throw HttpException.invalid(
-                    "Unknown parameter '%s'. This route takes %s."
-                        .formatted(
-                            name,
-                            route.query().isEmpty() ? "none" : String.join(", ", route.query())));
-              }
-              if (given.size() > 1) {
-                throw HttpException.invalid("Parameter '" + name + "' is repeated. Give it once.");
-              }
-              put(name, given.get(0));
-            });
+        .forEach((name, given) -> {
+          if (!route.query().contains(name)) {
+            throw HttpException.invalid(
+                "Unknown parameter '%s'. This route takes %s."
+                    .formatted(
+                        name, route.query().isEmpty() ? "none" : String.join(", ", route.query())));
+          }
+          if (given.size() > 1) {
+            throw HttpException.invalid("Parameter '" + name + "' is repeated. Give it once.");
+          }
+          put(name, given.get(0));
+        });
   }
 
   private void put(String name, String value) {

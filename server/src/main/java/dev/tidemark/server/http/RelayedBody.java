@@ -33,7 +33,7 @@ final class RelayedBody implements Flow.Subscriber<List<ByteBuffer>> {
       }
       pending = piece;
     }
-    var unused = subscription.thenAccept(one -> one.request(1));
+    var _ = subscription.thenAccept(one -> one.request(1));
     return piece.orTimeout(SILENCE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
@@ -59,12 +59,11 @@ final class RelayedBody implements Flow.Subscriber<List<ByteBuffer>> {
   @Override
   public void onSubscribe(Flow.Subscription started) {
     subscription.complete(started);
-    call.whenEnded(
-        () -> {
-          if (!hasEnded()) {
-            started.cancel();
-          }
-        });
+    call.whenEnded(() -> {
+      if (!hasEnded()) {
+        started.cancel();
+      }
+    });
   }
 
   private synchronized boolean hasEnded() {

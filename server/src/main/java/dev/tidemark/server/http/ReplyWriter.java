@@ -50,7 +50,7 @@ final class ReplyWriter {
       head.headers().add("Transfer-Encoding", "chunked");
     }
     reply.headers().forEach(head.headers()::add);
-    var unused = channel.write(head);
+    var _ = channel.write(head);
     writeFrom(
         channel,
         reply.body(),
@@ -74,18 +74,16 @@ final class ReplyWriter {
             last && endsResponse
                 ? new DefaultLastHttpContent(piece)
                 : new DefaultHttpContent(piece))
-        .addListener(
-            written -> {
-              if (!written.isSuccess()) {
-                var unused = channel.close();
-              } else if (last) {
-                onSent.run();
-              } else {
-                channel
-                    .eventLoop()
-                    .execute(
-                        () -> writeFrom(channel, body, position + length, endsResponse, onSent));
-              }
-            });
+        .addListener(written -> {
+          if (!written.isSuccess()) {
+            var _ = channel.close();
+          } else if (last) {
+            onSent.run();
+          } else {
+            channel
+                .eventLoop()
+                .execute(() -> writeFrom(channel, body, position + length, endsResponse, onSent));
+          }
+        });
   }
 }

@@ -75,22 +75,20 @@ public final class Router {
   CompletableFuture<Optional<HttpReply>> authenticate(HttpCall call) {
     return security
         .authenticate(call)
-        .handle(
-            (done, failure) ->
-                Optional.ofNullable(failure).map(cause -> replyTo(toError(call, cause))));
+        .handle((done, failure) ->
+            Optional.ofNullable(failure).map(cause -> replyTo(toError(call, cause))));
   }
 
   CompletableFuture<HttpReply> handle(HttpCall call) {
     return CompletableFuture.completedFuture(call)
         .thenCompose(same -> dispatch(call, pathOf(call)))
-        .thenApply(
-            reply -> {
-              // A write has already taken effect, so its small response must not be rejected.
-              if (call.method().equals("GET")) {
-                call.reserve(reply.body().length);
-              }
-              return reply;
-            })
+        .thenApply(reply -> {
+          // A write has already taken effect, so its small response must not be rejected.
+          if (call.method().equals("GET")) {
+            call.reserve(reply.body().length);
+          }
+          return reply;
+        })
         .exceptionally(failure -> toError(call, failure).replyTo(call, errors));
   }
 
@@ -164,14 +162,13 @@ public final class Router {
         .thenCompose(same -> route.handler().handle(call, parameters))
         .exceptionallyCompose(Router::redirectAsReply)
         .thenCompose(reply -> relay(call, reply))
-        .whenComplete(
-            (reply, failure) -> {
-              if (reply != null && reply.rest() != null) {
-                call.whenEnded(running::release);
-              } else {
-                running.release();
-              }
-            });
+        .whenComplete((reply, failure) -> {
+          if (reply != null && reply.rest() != null) {
+            call.whenEnded(running::release);
+          } else {
+            running.release();
+          }
+        });
   }
 
   /** Returns the error to report for a failure, and logs an unexpected one. */

@@ -114,11 +114,10 @@ final class ClusterSearch {
     }
     obstacle =
         peers.stream()
-            .map(
-                peer ->
-                    peer instanceof Peer.Unreachable failed
-                        ? failed.reason()
-                        : "a peer is still waiting to form the cluster")
+            .map(peer ->
+                peer instanceof Peer.Unreachable failed
+                    ? failed.reason()
+                    : "a peer is still waiting to form the cluster")
             .collect(Collectors.joining("; "));
     if (peers.stream()
         .allMatch(peer -> peer instanceof Peer.Unreachable failed && failed.isFinal())) {

@@ -24,21 +24,20 @@ final class FormingRule {
     }
     List<String> problems = new ArrayList<>();
     Map<Uuid, FounderStatus> empty = new LinkedHashMap<>();
-    founders.forEach(
-        (address, peer) -> {
-          if (peer instanceof Peer.Unreachable unreachable) {
-            problems.add(unreachable.reason());
-          } else if (!(peer instanceof FounderStatus status)
-              || status.state() == FounderStatus.State.REJOINING) {
-            problems.add(address.text() + " reports that " + exists);
-          } else if (!status.founders().equals(own.founders())) {
-            problems.add(
-                "%s has the list %s, but all need the same list in the same order"
-                    .formatted(address.text(), status.founders()));
-          } else if (empty.put(status.directoryId(), status) != null) {
-            problems.add(address.text() + " is a second address of a node in the list");
-          }
-        });
+    founders.forEach((address, peer) -> {
+      if (peer instanceof Peer.Unreachable unreachable) {
+        problems.add(unreachable.reason());
+      } else if (!(peer instanceof FounderStatus status)
+          || status.state() == FounderStatus.State.REJOINING) {
+        problems.add(address.text() + " reports that " + exists);
+      } else if (!status.founders().equals(own.founders())) {
+        problems.add(
+            "%s has the list %s, but all need the same list in the same order"
+                .formatted(address.text(), status.founders()));
+      } else if (empty.put(status.directoryId(), status) != null) {
+        problems.add(address.text() + " is a second address of a node in the list");
+      }
+    });
     if (!problems.isEmpty()) {
       return Optional.of(String.join("; ", problems));
     }

@@ -100,7 +100,7 @@ public final class Founder {
   public void onListening(Shard shard) {
     long listenMs =
         Math.max(MIN_LISTEN_MS, config.get(SupportedConfigs.CONTROLLER_QUORUM_FETCH_TIMEOUT_MS));
-    var unused = shard.timers().schedule(listenMs, () -> hasListened = true);
+    var _ = shard.timers().schedule(listenMs, () -> hasListened = true);
   }
 
   private void onRaftRequest(Request request) {

@@ -42,12 +42,11 @@ public final class StoredConfigs {
         if (lacksControllers(properties)) {
           new KnownControllers(logDir, ListenerConfig.of(properties).controllerName())
               .read()
-              .forEach(
-                  address ->
-                      stored.merge(
-                          "controller.quorum.bootstrap.servers",
-                          address.text(),
-                          (list, next) -> list + "," + next));
+              .forEach(address ->
+                  stored.merge(
+                      "controller.quorum.bootstrap.servers",
+                      address.text(),
+                      (list, next) -> list + "," + next));
         }
       } catch (IOException | LogDirRejectedException | InvalidPathException e) {
         LOG.debug("Skipping {}; the command that opens it reports the error", path, e);

@@ -32,11 +32,10 @@ public final class DeletedTopics {
         // A broker of 0.2.0 hides the value of a key that it does not know.
         config
             .entries()
-            .forEach(
-                one ->
-                    defaults.put(
-                        one.name(),
-                        Objects.requireNonNullElse(one.value(), Uuid.ZERO_UUID.toString())));
+            .forEach(one ->
+                defaults.put(
+                    one.name(),
+                    Objects.requireNonNullElse(one.value(), Uuid.ZERO_UUID.toString())));
       }
     } catch (IOException e) {
       // A broker without this right must still create mirrors.

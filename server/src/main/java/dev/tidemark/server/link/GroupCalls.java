@@ -38,17 +38,16 @@ final class GroupCalls {
       permits.acquire();
       KafkaFuture<T> result = call.apply(group);
       results.put(group, result);
-      var unused =
-          result.whenComplete(
-              (value, failure) -> {
-                if (failure == null) {
-                  timedOutInARow.clear();
-                } else if (failure instanceof TimeoutException
-                    || failure.getCause() instanceof TimeoutException) {
-                  timedOutInARow.add(result);
-                }
-                permits.release();
-              });
+      var _ =
+          result.whenComplete((value, failure) -> {
+            if (failure == null) {
+              timedOutInARow.clear();
+            } else if (failure instanceof TimeoutException
+                || failure.getCause() instanceof TimeoutException) {
+              timedOutInARow.add(result);
+            }
+            permits.release();
+          });
     }
     return results;
   }

@@ -113,12 +113,11 @@ public record GroupOffsets(AdminPool clients, String side) {
       String group = result.getKey();
       try {
         await("read the offsets of %s in %s".formatted(group, side), result.getValue())
-            .forEach(
-                (partition, offset) -> {
-                  if (offset != null && topics.test(partition.topic())) {
-                    offsets.put(new OffsetSync.Key(group, partition), offset);
-                  }
-                });
+            .forEach((partition, offset) -> {
+              if (offset != null && topics.test(partition.topic())) {
+                offsets.put(new OffsetSync.Key(group, partition), offset);
+              }
+            });
       } catch (IOException e) {
         failures.put(group, e);
       }
@@ -161,12 +160,11 @@ public record GroupOffsets(AdminPool clients, String side) {
             admin()
                 .listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec()))
                 .partitionsToOffsetInfo(group))
-        .forEach(
-            (partition, info) -> {
-              if (info != null) {
-                starts.put(partition, info.startOffset());
-              }
-            });
+        .forEach((partition, info) -> {
+          if (info != null) {
+            starts.put(partition, info.startOffset());
+          }
+        });
     return starts;
   }
 
@@ -230,11 +228,8 @@ public record GroupOffsets(AdminPool clients, String side) {
   static Map<String, Map<TopicPartition, OffsetAndMetadata>> byGroup(
       Map<OffsetSync.Key, OffsetAndMetadata> offsets) {
     Map<String, Map<TopicPartition, OffsetAndMetadata>> byGroup = new TreeMap<>();
-    offsets.forEach(
-        (key, offset) ->
-            byGroup
-                .computeIfAbsent(key.group(), any -> new HashMap<>())
-                .put(key.partition(), offset));
+    offsets.forEach((key, offset) ->
+        byGroup.computeIfAbsent(key.group(), any -> new HashMap<>()).put(key.partition(), offset));
     return byGroup;
   }
 

@@ -47,10 +47,9 @@ public record LeaderReports(
     var pending =
         calls.brokers().stream()
             .filter(broker -> !broker.isFenced())
-            .map(
-                broker ->
-                    ClusterCalls.async(
-                        () -> SnapshotCall.fetch(calls.caller(), broker, query, TIMEOUT_MS)))
+            .map(broker ->
+                ClusterCalls.async(
+                    () -> SnapshotCall.fetch(calls.caller(), broker, query, TIMEOUT_MS)))
             .toList();
     LeaderReports reports = new LeaderReports(new HashMap<>(), new TreeMap<>(), askedAtMs);
     List<Throwable> failures = new ArrayList<>();
@@ -88,13 +87,12 @@ public record LeaderReports(
 
   /** Raises the local sizes of tiered partitions to those of their whole logs. */
   public void addHistoryTo(Map<TopicPartition, Long> sizes) {
-    leaders.forEach(
-        (partition, leader) -> {
-          RemoteStatus remote = leader.remote();
-          if (remote != null) {
-            sizes.merge(partition, remote.remoteBytes() + remote.lagBytes(), Math::max);
-          }
-        });
+    leaders.forEach((partition, leader) -> {
+      RemoteStatus remote = leader.remote();
+      if (remote != null) {
+        sizes.merge(partition, remote.remoteBytes() + remote.lagBytes(), Math::max);
+      }
+    });
   }
 
   public MirrorPosition position(TopicPartition partition) {

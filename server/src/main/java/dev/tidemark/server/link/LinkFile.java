@@ -47,7 +47,7 @@ public final class LinkFile {
     this.protocol = SecurityProtocol.forName(name);
     if (usesSasl()) {
       // Kafka's clients would quote a malformed sasl.jaas.config in their errors.
-      var unused = SaslLogins.prepareClient(configs);
+      var _ = SaslLogins.prepareClient(configs);
     }
   }
 

@@ -144,7 +144,7 @@ final class LinkSync {
     } catch (InterruptedException e) {
       // The link is deleted, or another broker has taken over.
     } finally {
-      boolean unused = Thread.interrupted();
+      boolean _ = Thread.interrupted();
       closeSession();
     }
   }

@@ -58,10 +58,9 @@ final class MirrorConfigs {
     Map<String, String> configs = new TreeMap<>(original.configs());
     configs
         .entrySet()
-        .removeIf(
-            one ->
-                !COPIED.contains(one.getKey())
-                    && !isAdopted(one.getKey(), one.getValue(), original, mirror));
+        .removeIf(one ->
+            !COPIED.contains(one.getKey())
+                && !isAdopted(one.getKey(), one.getValue(), original, mirror));
     String difference = original.configs().get(TIMESTAMP_DIFFERENCE);
     if (difference != null) {
       for (String key :

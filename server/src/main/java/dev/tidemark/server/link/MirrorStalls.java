@@ -35,17 +35,16 @@ final class MirrorStalls {
 
     stuck.clear();
 
-    positions.forEach(
-        (partition, position) -> {
-          boolean isCurrent = position.lagMs() >= 0 && position.lagMs() < STUCK_MS;
-          if (failing.contains(partition)) {
-            if (stalledMs(partition, position.highWatermark(), nowMs) >= STUCK_MS) {
-              stuck.add(partition);
-            }
-          } else if (isCurrent) {
-            failures.remove(partition);
-          }
-        });
+    positions.forEach((partition, position) -> {
+      boolean isCurrent = position.lagMs() >= 0 && position.lagMs() < STUCK_MS;
+      if (failing.contains(partition)) {
+        if (stalledMs(partition, position.highWatermark(), nowMs) >= STUCK_MS) {
+          stuck.add(partition);
+        }
+      } else if (isCurrent) {
+        failures.remove(partition);
+      }
+    });
   }
 
   private long stalledMs(TopicPartition partition, long offset, long nowMs) {

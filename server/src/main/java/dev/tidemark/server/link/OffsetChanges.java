@@ -60,12 +60,11 @@ public final class OffsetChanges {
     var copies = filter(own, key -> ledger.isCopy(key, offsetOf(own, key)));
     rules
         .offsets()
-        .forEach(
-            (key, offset) -> {
-              if (ledger.isCopy(key, offset.offset())) {
-                rules.onCopiedBefore(key);
-              }
-            });
+        .forEach((key, offset) -> {
+          if (ledger.isCopy(key, offset.offset())) {
+            rules.onCopiedBefore(key);
+          }
+        });
     commits =
         filter(rules.due(mirrors, own, copies.keySet()), key -> !skipped.contains(key.group()));
     members = sites.local().members(groups());
@@ -85,13 +84,12 @@ public final class OffsetChanges {
     var current = sites.source().read(groups(), topic -> true, false, failures);
     commits
         .entrySet()
-        .removeIf(
-            commit -> {
-              long wanted = commit.getValue().offset();
-              long now = offsetOf(current, commit.getKey());
-              long local = offsetOf(own, commit.getKey());
-              return now < wanted || (wanted < local && now >= local);
-            });
+        .removeIf(commit -> {
+          long wanted = commit.getValue().offset();
+          long now = offsetOf(current, commit.getKey());
+          long local = offsetOf(own, commit.getKey());
+          return now < wanted || (wanted < local && now >= local);
+        });
   }
 
   /** The groups that {@link #apply} changes. */
@@ -168,10 +166,9 @@ public final class OffsetChanges {
     var raced = filter(commits, key -> offsetOf(current, key) != offsetOf(own, key));
     wasDisturbed =
         raced.keySet().stream()
-            .anyMatch(
-                key ->
-                    offsetOf(current, key) < offsetOf(raced, key)
-                        || offsetOf(raced, key) < offsetOf(own, key));
+            .anyMatch(key ->
+                offsetOf(current, key) < offsetOf(raced, key)
+                    || offsetOf(raced, key) < offsetOf(own, key));
     commits.keySet().removeAll(raced.keySet());
     failures.putAll(sites.commit(commits, members));
 

@@ -129,12 +129,11 @@ public final class OffsetLedger {
     }
     read(); // the broker and a command may both write
     Set<TopicPartition> changed = new HashSet<>();
-    news.forEach(
-        (key, copy) -> {
-          if (add(key, copy.offset(), replaces)) {
-            changed.add(key.partition());
-          }
-        });
+    news.forEach((key, copy) -> {
+      if (add(key, copy.offset(), replaces)) {
+        changed.add(key.partition());
+      }
+    });
     // With the highest offset, the ledger's group shows no more lag than any real one.
     Map<TopicPartition, Long> highest = new HashMap<>();
     copies.forEach((key, copy) -> highest.merge(key.partition(), copy.offset(), Math::max));

@@ -123,6 +123,6 @@ public final class SourceCredentials implements AutoCloseable {
   @Override
   public void close() {
     isClosed = true;
-    var unused = retain(Set.of());
+    var _ = retain(Set.of());
   }
 }

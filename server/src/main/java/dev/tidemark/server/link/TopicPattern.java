@@ -34,10 +34,8 @@ final class TopicPattern {
       }
     }
     return LinkConfig.compile(regex)
-        .and(
-            name ->
-                !name.startsWith(RESERVED)
-                    || (!Topic.isInternal(name)
-                        && explicit.stream().anyMatch(one -> one.test(name))));
+        .and(name ->
+            !name.startsWith(RESERVED)
+                || (!Topic.isInternal(name) && explicit.stream().anyMatch(one -> one.test(name))));
   }
 }

@@ -89,11 +89,10 @@ public final class TopicSync {
                 : "not matched by --topics");
       }
     }
-    originals.removeIf(
-        name ->
-            own.containsKey(name)
-                ? !own.get(name).isMirrorOf(link.name()) && !wanted.test(name)
-                : existing.contains(name) || !wanted.test(name));
+    originals.removeIf(name ->
+        own.containsKey(name)
+            ? !own.get(name).isMirrorOf(link.name()) && !wanted.test(name)
+            : existing.contains(name) || !wanted.test(name));
     int turns = turn.isEmpty() ? 1 : Math.min(MAX_TURNS, 1 + originals.size() / CONFIGS_PER_TURN);
     Predicate<String> withConfigs =
         name ->
@@ -189,10 +188,9 @@ public final class TopicSync {
   /** The operations that set these configs. */
   public static List<AlterConfigOp> setting(Map<String, String> configs) {
     return configs.entrySet().stream()
-        .map(
-            one ->
-                new AlterConfigOp(
-                    new ConfigEntry(one.getKey(), one.getValue()), AlterConfigOp.OpType.SET))
+        .map(one ->
+            new AlterConfigOp(
+                new ConfigEntry(one.getKey(), one.getValue()), AlterConfigOp.OpType.SET))
         .toList();
   }
 

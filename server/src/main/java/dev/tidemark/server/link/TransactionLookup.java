@@ -45,10 +45,9 @@ record TransactionLookup(Admin source, Admin local) {
       unwritable =
           underMinIsr(
               producers.entrySet().stream()
-                  .filter(
-                      one ->
-                          one.getValue().stream()
-                              .anyMatch(producer -> !listed.containsKey(producer.producerId())))
+                  .filter(one ->
+                      one.getValue().stream()
+                          .anyMatch(producer -> !listed.containsKey(producer.producerId())))
                   .map(one -> one.getKey().topic())
                   .collect(Collectors.toSet()));
     } catch (IOException e) {
@@ -137,10 +136,9 @@ record TransactionLookup(Admin source, Admin local) {
     var descriptions = await("describe the topics", source.describeTopics(topics).allTopicNames());
     List<String> degraded =
         descriptions.values().stream()
-            .filter(
-                topic ->
-                    topic.partitions().stream()
-                        .anyMatch(one -> one.isr().size() < one.replicas().size()))
+            .filter(topic ->
+                topic.partitions().stream()
+                    .anyMatch(one -> one.isr().size() < one.replicas().size()))
             .map(TopicDescription::name)
             .toList();
     for (TopicFacts topic :

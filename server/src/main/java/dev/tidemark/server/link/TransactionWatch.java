@@ -40,32 +40,29 @@ final class TransactionWatch {
     Map<TopicPartition, MirrorPosition> stalled = new HashMap<>();
     stableOffsets.keySet().retainAll(positions.keySet());
     completeAsOfMs.clear();
-    positions.forEach(
-        (partition, position) -> {
-          Long before = stableOffsets.put(partition, position.lastStableOffset());
-          if (before != null
-              && before == position.lastStableOffset()
-              && before < position.highWatermark()
-              && position.lagMs() >= 0) {
-            stalled.put(partition, position);
-            completeAsOfMs.put(partition, askedAtMs - position.lagMs());
-          }
-        });
+    positions.forEach((partition, position) -> {
+      Long before = stableOffsets.put(partition, position.lastStableOffset());
+      if (before != null
+          && before == position.lastStableOffset()
+          && before < position.highWatermark()
+          && position.lagMs() >= 0) {
+        stalled.put(partition, position);
+        completeAsOfMs.put(partition, askedAtMs - position.lagMs());
+      }
+    });
     Map<OpenTransaction, Long> open = stalled.isEmpty() ? Map.of() : lookup.find(stalled);
     observedAtMs = LeaderReports.nowMs();
     firstSeenMs.keySet().retainAll(open.keySet());
     verdicts.clear();
-    open.forEach(
-        (one, timestamp) -> {
-          // Time in which the mirror lags does not count, since the source may have the marker.
-          long observedMs =
-              requireNonNull(completeAsOfMs.get(one.partition()))
-                  - firstSeenMs.computeIfAbsent(one, any -> observedAtMs);
-          verdicts.put(
-              one,
-              one.verdict(
-                  observedMs, timestamp < 0 ? 0 : SystemClock.INSTANCE.wallMs() - timestamp));
-        });
+    open.forEach((one, timestamp) -> {
+      // Time in which the mirror lags does not count, since the source may have the marker.
+      long observedMs =
+          requireNonNull(completeAsOfMs.get(one.partition()))
+              - firstSeenMs.computeIfAbsent(one, any -> observedAtMs);
+      verdicts.put(
+          one,
+          one.verdict(observedMs, timestamp < 0 ? 0 : SystemClock.INSTANCE.wallMs() - timestamp));
+    });
   }
 
   /**
@@ -74,25 +71,20 @@ final class TransactionWatch {
    */
   void excuse(OffsetSync rules, Set<TopicPartition> passed) {
     Map<TopicPartition, Long> firstAwaited = new HashMap<>();
-    verdicts.forEach(
-        (one, verdict) -> {
-          boolean isAwaited =
-              switch (verdict) {
-                case HARMLESS, HANGING -> false;
-                case DOUBTFUL -> !passed.contains(one.partition());
-                case AWAITED, OVERDUE -> true;
-              };
-          if (isAwaited) {
-            firstAwaited.merge(one.partition(), one.startOffset(), Math::min);
-          }
-        });
-    completeAsOfMs.forEach(
-        (partition, asOfMs) ->
-            rules.excuseTransactions(
-                partition,
-                firstAwaited.getOrDefault(partition, Long.MAX_VALUE),
-                asOfMs,
-                observedAtMs));
+    verdicts.forEach((one, verdict) -> {
+      boolean isAwaited =
+          switch (verdict) {
+            case HARMLESS, HANGING -> false;
+            case DOUBTFUL -> !passed.contains(one.partition());
+            case AWAITED, OVERDUE -> true;
+          };
+      if (isAwaited) {
+        firstAwaited.merge(one.partition(), one.startOffset(), Math::min);
+      }
+    });
+    completeAsOfMs.forEach((partition, asOfMs) ->
+        rules.excuseTransactions(
+            partition, firstAwaited.getOrDefault(partition, Long.MAX_VALUE), asOfMs, observedAtMs));
   }
 
   Set<TopicPartition> doubtful() {
@@ -106,26 +98,26 @@ final class TransactionWatch {
   List<String> problems(Map<OffsetSync.Key, OffsetAndMetadata> offsets) {
     List<String> problems = new ArrayList<>();
     Set<String> owners = MirrorStalls.owners(doubtful(), offsets);
-    verdicts.forEach(
-        (one, verdict) -> {
-          if (verdict == Verdict.HANGING) {
+    verdicts.forEach((one, verdict) -> {
+      switch (verdict) {
+        case HANGING ->
             problems.add(
                 "%s has a hanging transaction from offset %d on, which prevents a planned promotion. Unless its producer still runs, abort it at the source; see docs/run/migrate.md#hanging-transactions."
                     .formatted(one.partition(), one.startOffset()));
-          } else if (verdict == Verdict.OVERDUE) {
+        case OVERDUE ->
             problems.add(
                 "All group offsets wait for the marker of the transaction at offset %d of %s. Check that partition's in-sync replicas and the transaction coordinators at the source."
                     .formatted(one.startOffset(), one.partition()));
-          } else if (verdict == Verdict.DOUBTFUL) {
+        case DOUBTFUL ->
             owners.stream()
                 .filter(group -> one.partition().topic().startsWith(group + "-"))
-                .forEach(
-                    group ->
-                        problems.add(
-                            "The offsets of the group %s wait for the transaction at offset %d of %s. Let its producer end it, or see docs/run/migrate.md#hanging-transactions."
-                                .formatted(group, one.startOffset(), one.partition())));
-          }
-        });
+                .forEach(group ->
+                    problems.add(
+                        "The offsets of the group %s wait for the transaction at offset %d of %s. Let its producer end it, or see docs/run/migrate.md#hanging-transactions."
+                            .formatted(group, one.startOffset(), one.partition())));
+        default -> {}
+      }
+    });
     Collections.sort(problems);
     return problems;
   }

@@ -97,20 +97,18 @@ record TransactionalCommit(Admin admin, ClusterCalls calls, String id) {
     var added = (AddOffsetsToTxnResponseData) call(transaction.coordinator, addition);
     ClusterCalls.check("AddOffsetsToTxn", added.errorCode(), null);
     Map<String, TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic> topics = new TreeMap<>();
-    offsets.forEach(
-        (partition, offset) ->
-            topics
-                .computeIfAbsent(
-                    partition.topic(),
-                    name ->
-                        new TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic().setName(name))
-                .partitions()
-                .add(
-                    new TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition()
-                        .setPartitionIndex(partition.partition())
-                        .setCommittedOffset(offset.offset())
-                        .setCommittedLeaderEpoch(offset.leaderEpoch().orElse(-1))
-                        .setCommittedMetadata(offset.metadata())));
+    offsets.forEach((partition, offset) ->
+        topics
+            .computeIfAbsent(
+                partition.topic(),
+                name -> new TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic().setName(name))
+            .partitions()
+            .add(
+                new TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition()
+                    .setPartitionIndex(partition.partition())
+                    .setCommittedOffset(offset.offset())
+                    .setCommittedLeaderEpoch(offset.leaderEpoch().orElse(-1))
+                    .setCommittedMetadata(offset.metadata())));
     var request =
         new TxnOffsetCommitRequestData()
             .setTransactionalId(id)

@@ -34,7 +34,7 @@ public final class JmxPublisher {
   }
 
   public void start() {
-    var unused = thread.scheduleWithFixedDelay(this::update, 0, INTERVAL_SECONDS, TimeUnit.SECONDS);
+    var _ = thread.scheduleWithFixedDelay(this::update, 0, INTERVAL_SECONDS, TimeUnit.SECONDS);
   }
 
   /** Updates the MBeans without waiting for the interval. */

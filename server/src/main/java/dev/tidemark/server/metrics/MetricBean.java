@@ -61,15 +61,14 @@ final class MetricBean implements DynamicMBean {
     MBeanAttributeInfo[] attributes =
         new TreeMap<>(values)
             .entrySet().stream()
-                .map(
-                    one ->
-                        new MBeanAttributeInfo(
-                            one.getKey(),
-                            one.getValue().getClass().getName(),
-                            one.getKey(),
-                            true,
-                            false,
-                            false))
+                .map(one ->
+                    new MBeanAttributeInfo(
+                        one.getKey(),
+                        one.getValue().getClass().getName(),
+                        one.getKey(),
+                        true,
+                        false,
+                        false))
                 .toArray(MBeanAttributeInfo[]::new);
     return new MBeanInfo(
         MetricBean.class.getName(), "See docs/run/monitoring.md", attributes, null, null, null);

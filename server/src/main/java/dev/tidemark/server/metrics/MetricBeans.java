@@ -55,7 +55,7 @@ final class MetricBeans {
     String attribute = target.attribute();
     boolean isText = "current-state".equals(attribute);
     String name = target.nameWith(isText ? Labels.EMPTY : point.getLabels());
-    Map<String, Object> attributes = beans.computeIfAbsent(name, unused -> new HashMap<>());
+    Map<String, Object> attributes = beans.computeIfAbsent(name, _ -> new HashMap<>());
     if (point instanceof SummaryDataPointSnapshot summary) {
       addSummary(attributes, summary);
       return;
@@ -68,7 +68,7 @@ final class MetricBeans {
       attributes.put(attribute, isText ? point.getLabels().getValue(0) : value);
     } else if (target.bean().endsWith("PerSec")) {
       attributes.put("Count", (long) value);
-      meters.computeIfAbsent(name, unused -> new MeterRates()).update(value, seconds, attributes);
+      meters.computeIfAbsent(name, _ -> new MeterRates()).update(value, seconds, attributes);
     } else if (target.bean().endsWith("RequestHandlerAvgIdlePercent")) { // a meter in Kafka
       attributes.put("MeanRate", value);
       attributes.put("OneMinuteRate", value);

@@ -75,20 +75,15 @@ public final class ReplicationMetrics {
   /** As in Kafka, a broker reports each topic's totals over the partitions that it leads. */
   private static void addTiering(Scrape scrape, ReplicationSnapshot snapshot) {
     RemoteUsage.byTopic(List.of(snapshot))
-        .forEach(
-            (topic, usage) -> {
-              Labels labels = Labels.of("topic", topic);
-              scrape.gauge(
-                  "kafka_server_brokertopicmetrics_remotelogsizebytes",
-                  labels,
-                  usage.remoteBytes());
-              scrape.gauge(
-                  "kafka_server_brokertopicmetrics_remotecopylagbytes", labels, usage.lagBytes());
-              scrape.gauge(
-                  "tidemark_remote_upload_overdue_seconds",
-                  labels,
-                  usage.overdueMs() / MS_PER_SECOND);
-            });
+        .forEach((topic, usage) -> {
+          Labels labels = Labels.of("topic", topic);
+          scrape.gauge(
+              "kafka_server_brokertopicmetrics_remotelogsizebytes", labels, usage.remoteBytes());
+          scrape.gauge(
+              "kafka_server_brokertopicmetrics_remotecopylagbytes", labels, usage.lagBytes());
+          scrape.gauge(
+              "tidemark_remote_upload_overdue_seconds", labels, usage.overdueMs() / MS_PER_SECOND);
+        });
     BucketStatus bucket = snapshot.bucket();
     if (bucket != null && bucket.state() != BucketStatus.State.UNUSED) {
       scrape.gauge("tidemark_remote_store_state", Labels.of("state", bucket.state().word()), 1);
@@ -162,18 +157,16 @@ public final class ReplicationMetrics {
         "kafka_server_raftmetrics_current_state", List.of("current_state", quorum.state()), 1);
     quorum
         .raft()
-        .forEach(
-            (name, value) ->
-                scrape.gauge(
-                    "kafka_server_raftmetrics_" + name.replace('-', '_'),
-                    Labels.EMPTY,
-                    value.doubleValue()));
+        .forEach((name, value) ->
+            scrape.gauge(
+                "kafka_server_raftmetrics_" + name.replace('-', '_'),
+                Labels.EMPTY,
+                value.doubleValue()));
     quorum
         .channel()
-        .forEach(
-            (name, value) ->
-                scrape.counter(
-                    "kafka_server_raftchannelmetrics_" + name.replace('-', '_'), List.of(), value));
+        .forEach((name, value) ->
+            scrape.counter(
+                "kafka_server_raftchannelmetrics_" + name.replace('-', '_'), List.of(), value));
   }
 
   /**
@@ -187,20 +180,17 @@ public final class ReplicationMetrics {
             .max()
             .orElse(0);
     Map.of("voter", quorum.currentVoters(), "observer", quorum.observers())
-        .forEach(
-            (role, nodes) -> {
-              // After a disk replacement, a node is listed once per directory id.
-              Map<Integer, Long> ends = new HashMap<>();
-              nodes.forEach(
-                  node ->
-                      ends.merge(node.replicaId(), Math.max(0, node.logEndOffset()), Math::max));
-              ends.forEach(
-                  (id, offset) ->
-                      scrape.gauge(
-                          "tidemark_quorum_lag_offsets",
-                          List.of("node", id.toString(), "role", role),
-                          Math.max(0, end - offset)));
-            });
+        .forEach((role, nodes) -> {
+          // After a disk replacement, a node is listed once per directory id.
+          Map<Integer, Long> ends = new HashMap<>();
+          nodes.forEach(
+              node -> ends.merge(node.replicaId(), Math.max(0, node.logEndOffset()), Math::max));
+          ends.forEach((id, offset) ->
+              scrape.gauge(
+                  "tidemark_quorum_lag_offsets",
+                  List.of("node", id.toString(), "role", role),
+                  Math.max(0, end - offset)));
+        });
   }
 
   /**

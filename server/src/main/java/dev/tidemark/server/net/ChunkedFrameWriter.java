@@ -63,7 +63,7 @@ final class ChunkedFrameWriter implements FrameWriter {
         }
         ByteBuf chunk = nextChunk();
         inFlightBytes = chunk.readableBytes();
-        var unused = channel.writeAndFlush(chunk).addListener(sent -> onSent(sent.cause()));
+        var _ = channel.writeAndFlush(chunk).addListener(sent -> onSent(sent.cause()));
       }
     } catch (IOException | OutOfMemoryError e) {
       close();
@@ -109,7 +109,7 @@ final class ChunkedFrameWriter implements FrameWriter {
     if (failure != null) {
       channel.pipeline().fireExceptionCaught(failure); // the chunk stays in flight
       // After closeAfterSending, the connection ignores the exception and would never close.
-      var unused = channel.close();
+      var _ = channel.close();
       return;
     }
     inFlightBytes = 0;

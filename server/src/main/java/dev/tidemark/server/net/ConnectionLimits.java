@@ -117,6 +117,6 @@ public final class ConnectionLimits implements ConnectionBounds {
   /** Reverses {@link #add}. */
   synchronized void remove(InetAddress ip) {
     total--;
-    perIp.computeIfPresent(ip, (unused, count) -> count == 1 ? null : count - 1);
+    perIp.computeIfPresent(ip, (_, count) -> count == 1 ? null : count - 1);
   }
 }

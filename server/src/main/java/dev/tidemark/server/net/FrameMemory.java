@@ -153,13 +153,12 @@ final class FrameMemory {
    * starts checking for stalled peers, so that a stalled frame cannot keep it.
    */
   void onPermitWanted() {
-    shard.execute(
-        () -> {
-          releasePermitIfUnused();
-          if (isUnderPressure()) {
-            held.onPressure(this::isUnderPressure);
-          }
-        });
+    shard.execute(() -> {
+      releasePermitIfUnused();
+      if (isUnderPressure()) {
+        held.onPressure(this::isUnderPressure);
+      }
+    });
   }
 
   /** Called when this shard is granted the permit; callable on any thread. */

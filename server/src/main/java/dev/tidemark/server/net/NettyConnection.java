@@ -216,22 +216,21 @@ final class NettyConnection extends ChannelInboundHandlerAdapter
     }
     awaitsDrain = true;
     ChannelPromise drained = channel.newPromise();
-    drained.addListener(
-        result -> {
-          awaitsDrain = false;
-          if (!result.isSuccess() || isClosed()) {
-            return; // channelInactive handles it
-          }
-          lastActiveNs = System.nanoTime();
-          if (writer.isEmpty()) {
-            onDrained();
-          } else {
-            network.unsent().onProgress(this);
-            awaitDrain();
-            // With TLS, the socket may have filled only now, which leaves a chunk in memory.
-            network.unsent().update(this, unsentBytesInMemory());
-          }
-        });
+    drained.addListener(result -> {
+      awaitsDrain = false;
+      if (!result.isSuccess() || isClosed()) {
+        return; // channelInactive handles it
+      }
+      lastActiveNs = System.nanoTime();
+      if (writer.isEmpty()) {
+        onDrained();
+      } else {
+        network.unsent().onProgress(this);
+        awaitDrain();
+        // With TLS, the socket may have filled only now, which leaves a chunk in memory.
+        network.unsent().update(this, unsentBytesInMemory());
+      }
+    });
     writer.awaitProgress(drained);
   }
 

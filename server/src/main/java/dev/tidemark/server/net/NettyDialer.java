@@ -214,16 +214,15 @@ public final class NettyDialer implements Dialer {
                   })
               .connect(new InetSocketAddress(address, port));
       watchDns(connecting, address);
-      connecting.addListener(
-          result -> {
-            if (lookUpTimer != null) {
-              lookUpTimer.cancel();
-            }
-            Throwable cause = result.cause();
-            if (cause != null) {
-              failed(cause, nowMs() - startMs);
-            }
-          });
+      connecting.addListener(result -> {
+        if (lookUpTimer != null) {
+          lookUpTimer.cancel();
+        }
+        Throwable cause = result.cause();
+        if (cause != null) {
+          failed(cause, nowMs() - startMs);
+        }
+      });
     }
 
     /**
@@ -243,7 +242,7 @@ public final class NettyDialer implements Dialer {
               addresses.clear();
               addresses.addAll(current);
               // Fails this connect, so the next address is tried.
-              var unused = connecting.channel().close();
+              var _ = connecting.channel().close();
             }
           };
       Reply<List<InetAddress>> reply =
@@ -293,11 +292,10 @@ public final class NettyDialer implements Dialer {
   public void close() {
     network
         .shard()
-        .executeCleanup(
-            () -> {
-              closed = true;
-              new ArrayList<>(connections).forEach(NettyConnection::close);
-            });
+        .executeCleanup(() -> {
+          closed = true;
+          new ArrayList<>(connections).forEach(NettyConnection::close);
+        });
   }
 
   /**
@@ -325,7 +323,7 @@ public final class NettyDialer implements Dialer {
     @Override
     public void channelActive(ChannelHandlerContext context) {
       if (isSelfConnected(channel)) {
-        var unused = channel.close();
+        var _ = channel.close();
         call.refused();
         return;
       }

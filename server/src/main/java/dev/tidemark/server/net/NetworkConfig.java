@@ -95,17 +95,16 @@ public record NetworkConfig(
 
   private static Map<InetAddress, Integer> addresses(Map<String, Integer> byHost) {
     Map<InetAddress, Integer> byAddress = new LinkedHashMap<>();
-    byHost.forEach(
-        (host, count) -> {
-          try {
-            byAddress.put(InetAddress.getByName(host), count);
-          } catch (UnknownHostException e) {
-            throw new IllegalArgumentException(
-                "max.connections.per.ip.overrides names the host %s, which cannot be resolved"
-                    .formatted(host),
-                e);
-          }
-        });
+    byHost.forEach((host, count) -> {
+      try {
+        byAddress.put(InetAddress.getByName(host), count);
+      } catch (UnknownHostException e) {
+        throw new IllegalArgumentException(
+            "max.connections.per.ip.overrides names the host %s, which cannot be resolved"
+                .formatted(host),
+            e);
+      }
+    });
     return byAddress;
   }
 }

@@ -141,11 +141,10 @@ final class PlainFrameWriter implements FrameWriter {
       return 0; // closed
     }
     try {
-      unsent.forEachFlushedMessage(
-          message -> {
-            bytes[0] += message instanceof ByteBuf buffer ? buffer.readableBytes() : 0;
-            return true;
-          });
+      unsent.forEachFlushedMessage(message -> {
+        bytes[0] += message instanceof ByteBuf buffer ? buffer.readableBytes() : 0;
+        return true;
+      });
     } catch (Exception e) { // declared by Netty; this visitor throws nothing
       throw new IllegalStateException(e);
     }

@@ -50,7 +50,7 @@ public final class UnreachablePeers {
     long nowMs = clock.monotonicMs();
     forgetOld(nowMs);
     String address = address(host, port);
-    Peer peer = peers.computeIfAbsent(address, unused -> new Peer());
+    Peer peer = peers.computeIfAbsent(address, _ -> new Peer());
     if (peer.reached) {
       peer.reached = false;
       peer.failingSinceMs = nowMs;

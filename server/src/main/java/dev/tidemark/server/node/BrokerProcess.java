@@ -269,7 +269,7 @@ public final class BrokerProcess {
         config.nodeId(),
         String.join(", ", config.logDirs()));
     if (format != null && LogDirectories.areUnformatted(logDirs)) {
-      FormatResult unused = NodeFormat.run(config, logDirs, format);
+      FormatResult _ = NodeFormat.run(config, logDirs, format);
     }
     clusterId = LogDirIdentity.read(logDirs.get(0)).map(LogDirIdentity::clusterId).orElse("");
     if (embedding.equals(Embedding.NONE)) {
@@ -616,14 +616,13 @@ public final class BrokerProcess {
     Broker running = requireNonNull(broker, "the broker is not running");
     CompletableFuture<T> result = new CompletableFuture<>();
     data.get(0)
-        .execute(
-            () -> {
-              try {
-                result.complete(reader.apply(running.insight()));
-              } catch (RuntimeException e) {
-                result.completeExceptionally(e);
-              }
-            });
+        .execute(() -> {
+          try {
+            result.complete(reader.apply(running.insight()));
+          } catch (RuntimeException e) {
+            result.completeExceptionally(e);
+          }
+        });
     try {
       return result.get(QUERY_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {

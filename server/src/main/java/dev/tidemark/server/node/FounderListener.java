@@ -74,7 +74,7 @@ final class FounderListener implements Closeable {
     listener = bound;
     NodeAddresses own = new NodeAddresses(config);
     own.warn();
-    var unused = own.onBound(address, bound.bind(NodeAddresses.toBind(address)));
+    var _ = own.onBound(address, bound.bind(NodeAddresses.toBind(address)));
     bound.accept();
     shard.execute(() -> founder.onListening(shard));
   }

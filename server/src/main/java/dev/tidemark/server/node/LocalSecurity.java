@@ -68,9 +68,8 @@ public final class LocalSecurity {
   public FormatOptions withUsers(FormatOptions format) {
     return format.withScram(
         passwords.entrySet().stream()
-            .map(
-                user ->
-                    "%s=[name=%s,password=%s]".formatted(MECHANISM, user.getKey(), user.getValue()))
+            .map(user ->
+                "%s=[name=%s,password=%s]".formatted(MECHANISM, user.getKey(), user.getValue()))
             .toList());
   }
 

@@ -197,11 +197,10 @@ public final class NodeConfigs {
 
   private void resolvePlaceholders() {
     try (ConfigProviders providers = new ConfigProviders(values())) {
-      all.replaceAll(
-          (key, entry) ->
-              Placeholders.isProviderKey(key) || Placeholders.isPemKey(key)
-                  ? entry
-                  : resolve(providers, key, entry));
+      all.replaceAll((key, entry) ->
+          Placeholders.isProviderKey(key) || Placeholders.isPemKey(key)
+              ? entry
+              : resolve(providers, key, entry));
     }
   }
 

@@ -267,7 +267,7 @@ final class NodeHttp {
     workers.forEach(ExecutorService::shutdownNow);
     registry.close();
     for (ExecutorService pool : workers) {
-      boolean unused = pool.awaitTermination(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      boolean _ = pool.awaitTermination(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
   }
 }

@@ -35,12 +35,11 @@ final class NodeLinks {
   List<LinkDialers> dialers(NodeNetwork network, NodeSasl sasl, List<Shard> data) {
     List<NettyDialer> plain = dir.isEmpty() ? List.of() : network.linkDialers();
     return IntStream.range(0, plain.size())
-        .mapToObj(
-            i ->
-                credentials.dialers(
-                    data.get(i),
-                    plain.get(i),
-                    (dialer, login) -> sasl.authenticating(dialer, login, data.get(i))))
+        .mapToObj(i ->
+            credentials.dialers(
+                data.get(i),
+                plain.get(i),
+                (dialer, login) -> sasl.authenticating(dialer, login, data.get(i))))
         .toList();
   }
 

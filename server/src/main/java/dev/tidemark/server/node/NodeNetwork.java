@@ -182,12 +182,11 @@ final class NodeNetwork {
     boolean exempt = isExempt(address);
     ListenerLimit listenerLimit = ListenerLimit.of(config, address.name());
     return IntStream.range(0, data.size())
-        .mapToObj(
-            i ->
-                new OnShard(
-                    new ConnectionAdmission(
-                        clients.get(i), hasNodes ? nodes.get(i) : null, exempt, listenerLimit),
-                    acceptors.get(i)))
+        .mapToObj(i ->
+            new OnShard(
+                new ConnectionAdmission(
+                    clients.get(i), hasNodes ? nodes.get(i) : null, exempt, listenerLimit),
+                acceptors.get(i)))
         .toList();
   }
 
@@ -255,13 +254,12 @@ final class NodeNetwork {
   private List<BrokerIncarnation.Listener> endpoints(List<ListenerAddress> bound) {
     return bound.stream()
         .map(listener -> requireNonNull(advertised.get(listener.name())))
-        .map(
-            at ->
-                new BrokerIncarnation.Listener(
-                    at.name(),
-                    at.host(),
-                    at.port(),
-                    SecurityProtocol.forName(at.securityProtocol()).id))
+        .map(at ->
+            new BrokerIncarnation.Listener(
+                at.name(),
+                at.host(),
+                at.port(),
+                SecurityProtocol.forName(at.securityProtocol()).id))
         .toList();
   }
 

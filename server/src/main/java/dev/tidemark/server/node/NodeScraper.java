@@ -103,18 +103,16 @@ record NodeScraper(
     totals.visit(scrape);
     stores
         .requestCounts()
-        .forEach(
-            (kind, count) ->
-                scrape.counter("tidemark_remote_requests_total", List.of("kind", kind), count));
+        .forEach((kind, count) ->
+            scrape.counter("tidemark_remote_requests_total", List.of("kind", kind), count));
     network.listeners().forEach(listener -> listener.visit(scrape));
     CompletableFuture<ReplicationSnapshot> snapshot = new CompletableFuture<>();
     data.get(0)
-        .execute(
-            () ->
-                broker
-                    .replication()
-                    .snapshotAllPages(
-                        new SnapshotQuery(null, null, Long.MAX_VALUE, true), snapshot::complete));
+        .execute(() ->
+            broker
+                .replication()
+                .snapshotAllPages(
+                    new SnapshotQuery(null, null, Long.MAX_VALUE, true), snapshot::complete));
     ReplicationMetrics.addTo(scrape, await(snapshot));
   }
 

@@ -103,9 +103,8 @@ final class ProcessProbe {
   /** Returns why the node is not ready, or has not caught up since its start; otherwise empty. */
   CompletableFuture<Optional<String>> checkSync() {
     return checkReadiness()
-        .thenCompose(
-            problem ->
-                problem.isPresent() ? CompletableFuture.completedFuture(problem) : catchUp.get());
+        .thenCompose(problem ->
+            problem.isPresent() ? CompletableFuture.completedFuture(problem) : catchUp.get());
   }
 
   /** Returns why a ready node does not serve in full; empty if it does. */

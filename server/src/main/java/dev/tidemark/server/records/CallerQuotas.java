@@ -69,7 +69,7 @@ final class CallerQuotas {
   void charge(QuotaType type, long units) {
     Quota quota = applying.get(type);
     if (quota != null) {
-      int unused = quotas.charge(quota, units);
+      int _ = quotas.charge(quota, units);
     }
   }
 

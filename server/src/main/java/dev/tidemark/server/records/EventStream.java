@@ -47,14 +47,13 @@ final class EventStream implements HttpReply.Parts {
     return newPoll
         .apply(0)
         .start(resumed(request))
-        .thenApply(
-            page ->
-                new HttpReply(
-                    HttpResponseStatus.OK,
-                    "text/event-stream",
-                    event(page),
-                    Map.of("X-Accel-Buffering", "no"),
-                    this));
+        .thenApply(page ->
+            new HttpReply(
+                HttpResponseStatus.OK,
+                "text/event-stream",
+                event(page),
+                Map.of("X-Accel-Buffering", "no"),
+                this));
   }
 
   private ReadRequest resumed(ReadRequest request) {
@@ -81,11 +80,10 @@ final class EventStream implements HttpReply.Parts {
     return newPoll
         .apply(waitMs)
         .resume(request)
-        .thenApply(
-            page -> {
-              call.reserve(page.reply().body().length);
-              return event(page);
-            })
+        .thenApply(page -> {
+          call.reserve(page.reply().body().length);
+          return event(page);
+        })
         .exceptionally(this::onFailure);
   }
 

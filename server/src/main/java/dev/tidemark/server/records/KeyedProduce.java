@@ -67,19 +67,17 @@ final class KeyedProduce {
     assignPartitions(topic);
     Map<Integer, CompletableFuture<Written>> writes = new HashMap<>();
     Map<Integer, Map<Integer, ByteBuffer>> byLeader = new HashMap<>();
-    indexes.forEach(
-        (partition, own) -> {
-          ByteBuffer batch = ProduceCall.batch(own.stream().map(records::get).toList());
-          int leader = Objects.requireNonNull(topic.partitions().get(partition)).leader;
-          if (indexes.size() == 1 || leader == nodeId || leader < 0) {
-            writes.put(partition, produce.append(admitted, partition, batch));
-          } else {
-            byLeader.computeIfAbsent(leader, unused -> new HashMap<>()).put(partition, batch);
-          }
-        });
-    byLeader.forEach(
-        (leader, batches) ->
-            writes.putAll(forwarder.send(produce, admitted.image(), leader, batches)));
+    indexes.forEach((partition, own) -> {
+      ByteBuffer batch = ProduceCall.batch(own.stream().map(records::get).toList());
+      int leader = Objects.requireNonNull(topic.partitions().get(partition)).leader;
+      if (indexes.size() == 1 || leader == nodeId || leader < 0) {
+        writes.put(partition, produce.append(admitted, partition, batch));
+      } else {
+        byLeader.computeIfAbsent(leader, _ -> new HashMap<>()).put(partition, batch);
+      }
+    });
+    byLeader.forEach((leader, batches) ->
+        writes.putAll(forwarder.send(produce, admitted.image(), leader, batches)));
     return CompletableFuture.allOf(
         writes.entrySet().stream()
             .map(one -> track(one.getKey(), one.getValue()))
@@ -94,7 +92,7 @@ final class KeyedProduce {
           key == null
               ? keyless
               : BuiltInPartitioner.partitionForKey(Utils.toArray(key), topic.partitions().size());
-      indexes.computeIfAbsent(partition, unused -> new ArrayList<>()).add(i);
+      indexes.computeIfAbsent(partition, _ -> new ArrayList<>()).add(i);
     }
     if (indexes.size() > MAX_PARTITIONS) {
       throw HttpException.tooLarge(
@@ -111,12 +109,11 @@ final class KeyedProduce {
     List<Integer> elsewhere = new ArrayList<>();
     topic
         .partitions()
-        .forEach(
-            (index, state) -> {
-              if (state.hasLeader()) {
-                (state.leader == nodeId ? here : elsewhere).add(index);
-              }
-            });
+        .forEach((index, state) -> {
+          if (state.hasLeader()) {
+            (state.leader == nodeId ? here : elsewhere).add(index);
+          }
+        });
     List<Integer> choices = here.isEmpty() ? elsewhere : here;
     return choices.isEmpty() ? 0 : choices.get(ThreadLocalRandom.current().nextInt(choices.size()));
   }
@@ -124,22 +121,21 @@ final class KeyedProduce {
   private CompletableFuture<Void> track(int partition, CompletableFuture<Written> write) {
     return write
         .thenAccept(result -> written.put(partition, result))
-        .exceptionally(
-            failure -> {
-              HttpException error = Router.toError(produce.call(), failure);
-              boolean cannotRedirect =
-                  indexes.size() > 1
-                      && (error.status() == HttpResponseStatus.TEMPORARY_REDIRECT.code()
-                          || error.status() == HttpResponseStatus.MISDIRECTED_REQUEST.code());
-              failed.put(
-                  partition,
-                  cannotRedirect
-                      ? HttpException.unavailable(
-                          Errors.NOT_LEADER_OR_FOLLOWER,
-                          "The leader has changed, and these records were not written. Retry.")
-                      : error);
-              return null;
-            });
+        .exceptionally(failure -> {
+          HttpException error = Router.toError(produce.call(), failure);
+          boolean cannotRedirect =
+              indexes.size() > 1
+                  && (error.status() == HttpResponseStatus.TEMPORARY_REDIRECT.code()
+                      || error.status() == HttpResponseStatus.MISDIRECTED_REQUEST.code());
+          failed.put(
+              partition,
+              cannotRedirect
+                  ? HttpException.unavailable(
+                      Errors.NOT_LEADER_OR_FOLLOWER,
+                      "The leader has changed, and these records were not written. Retry.")
+                  : error);
+          return null;
+        });
   }
 
   /** A partial write gets 504, which neither counts as a success nor is retried blindly. */

@@ -132,11 +132,8 @@ record ProduceCall(LocalBroker local, HttpCall call, String topic, short acks, D
             done.completeExceptionally(RecordErrors.of(result, call, broker, local.config()));
           }
         };
-    quotas.timed(
-        () ->
-            broker
-                .records()
-                .write(target, batch, acks, Math.max(1, deadline.remainingMs()), onResult));
+    quotas.timed(() ->
+        broker.records().write(target, batch, acks, Math.max(1, deadline.remainingMs()), onResult));
   }
 
   /** Serves a whole request for one partition, with one visit to the data shard. */

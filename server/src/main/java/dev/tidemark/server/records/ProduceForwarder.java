@@ -123,14 +123,13 @@ final class ProduceForwarder {
       throw expired(leader.id());
     }
     TopicProduceData topic = new TopicProduceData().setName(produce.topic());
-    batches.forEach(
-        (partition, batch) ->
-            topic
-                .partitionData()
-                .add(
-                    new PartitionProduceData()
-                        .setIndex(partition)
-                        .setRecords(MemoryRecords.readableRecords(batch))));
+    batches.forEach((partition, batch) ->
+        topic
+            .partitionData()
+            .add(
+                new PartitionProduceData()
+                    .setIndex(partition)
+                    .setRecords(MemoryRecords.readableRecords(batch))));
     // A call needs a response, which acks=0 would not get.
     ProduceRequestData request =
         new ProduceRequestData()

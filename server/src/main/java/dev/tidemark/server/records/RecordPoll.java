@@ -62,17 +62,16 @@ final class RecordPoll {
   }
 
   private void step(ReadRequest request, int waitMs) {
-    var unused =
+    var _ =
         local
             .<Step>call(
                 request.read().timeoutMs() + waitMs + RecordRoutes.GRACE_MS,
                 (broker, done) -> read(broker, request, waitMs, done))
             .thenComposeAsync(step -> onStep(request, step), call.loop())
-            .exceptionally(
-                failure -> {
-                  result.completeExceptionally(failure);
-                  return null;
-                });
+            .exceptionally(failure -> {
+              result.completeExceptionally(failure);
+              return null;
+            });
   }
 
   private void read(Broker broker, ReadRequest request, int waitMs, CompletableFuture<Step> done) {
@@ -120,7 +119,7 @@ final class RecordPoll {
       if (delayMs == 0) {
         throw debt.error();
       }
-      var unused = call.loop().schedule(() -> step(request, 0), delayMs, TimeUnit.MILLISECONDS);
+      var _ = call.loop().schedule(() -> step(request, 0), delayMs, TimeUnit.MILLISECONDS);
       return CompletableFuture.completedFuture(null);
     }
     boolean decodes = request.encoding() == ReadRequest.Encoding.SCHEMA;

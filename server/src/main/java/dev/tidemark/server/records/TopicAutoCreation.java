@@ -77,9 +77,8 @@ final class TopicAutoCreation {
             .setNumPartitions(1)
             .setReplicationFactor(replicas);
     FenceTopic.configs(replicas)
-        .forEach(
-            (key, value) ->
-                topic.configs().add(new CreatableTopicConfig().setName(key).setValue(value)));
+        .forEach((key, value) ->
+            topic.configs().add(new CreatableTopicConfig().setName(key).setValue(value)));
     return topic;
   }
 }

@@ -121,11 +121,10 @@ record ManagedTopic(LocalBroker local, Caller self) {
             SEGMENT_BYTES,
             TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG,
             false)
-        .forEach(
-            (key, value) ->
-                topic
-                    .configs()
-                    .add(new CreatableTopicConfig().setName(key).setValue(value.toString())));
+        .forEach((key, value) ->
+            topic
+                .configs()
+                .add(new CreatableTopicConfig().setName(key).setValue(value.toString())));
     Optional<String> failure =
         await(
             deadline,

@@ -48,12 +48,10 @@ public record RegistryRoutes(
     Executor waiting = call.method().equals("GET") ? readers : parsers;
     return CompletableFuture.supplyAsync(
             () -> Optional.ofNullable(api.handleFromMemory(request)), lookups)
-        .thenCompose(
-            known ->
-                known
-                    .map(CompletableFuture::completedFuture)
-                    .orElseGet(
-                        () -> CompletableFuture.supplyAsync(() -> api.handle(request), waiting)))
+        .thenCompose(known ->
+            known
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> CompletableFuture.supplyAsync(() -> api.handle(request), waiting)))
         .thenApply(body -> reply(HttpResponseStatus.OK.code(), body))
         .exceptionally(RegistryRoutes::replyToFailure);
   }

@@ -161,12 +161,11 @@ final class TopicSchemaLog implements SchemaLog, AutoCloseable {
     long nowMs = System.currentTimeMillis();
     SimpleRecord[] records =
         entries.stream()
-            .map(
-                one ->
-                    new SimpleRecord(
-                        nowMs,
-                        one.key().getBytes(UTF_8),
-                        one.value() == null ? null : one.value().getBytes(UTF_8)))
+            .map(one ->
+                new SimpleRecord(
+                    nowMs,
+                    one.key().getBytes(UTF_8),
+                    one.value() == null ? null : one.value().getBytes(UTF_8)))
             .toArray(SimpleRecord[]::new);
     Uuid id = Uuid.fromString(point.topicId());
     var request =

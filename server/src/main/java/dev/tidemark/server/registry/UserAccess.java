@@ -30,12 +30,11 @@ record UserAccess(Viewer user) implements Access {
   }
 
   private void require(AclOperation operation, ResourceType type, String name) {
-    boolean unused =
-        unwrapped(
-            () -> {
-              user.require(operation, type, name);
-              return true;
-            });
+    boolean _ =
+        unwrapped(() -> {
+          user.require(operation, type, name);
+          return true;
+        });
   }
 
   private static <T> T unwrapped(Supplier<T> check) {

@@ -71,7 +71,7 @@ public final class S3ObjectStore implements ObjectStore {
       throws S3SetupException {
     AwsCredentialsProvider credentials = S3Credentials.of(config, env);
     try {
-      var unused = credentials.resolveCredentials();
+      var _ = credentials.resolveCredentials();
     } catch (SdkException | IllegalStateException | UncheckedIOException e) {
       throw new S3SetupException(
           "cannot get %s credentials: %s; correct this, or choose other %s"
@@ -86,7 +86,7 @@ public final class S3ObjectStore implements ObjectStore {
 
   @Override
   public void put(String key, Content content) throws IOException {
-    boolean unused = put(key, content, null);
+    boolean _ = put(key, content, null);
   }
 
   @Override
@@ -215,7 +215,7 @@ public final class S3ObjectStore implements ObjectStore {
   @Override
   public void delete(String key) throws IOException {
     try {
-      var unused =
+      var _ =
           requests.call(
               Kind.DELETE,
               key,

@@ -102,9 +102,8 @@ public final class S3Stores implements ObjectStores, AutoCloseable {
   public void close() {
     stores
         .values()
-        .forEach(
-            attempt -> {
-              var unused = attempt.thenAccept(ObjectStore::close);
-            });
+        .forEach(attempt -> {
+          var _ = attempt.thenAccept(ObjectStore::close);
+        });
   }
 }

@@ -72,8 +72,7 @@ final class SdkClients {
         // The mode 'auto', which a variable can choose, asks the instance metadata service.
         .defaultsMode(DefaultsMode.STANDARD)
         .httpClientBuilder(http)
-        .overrideConfiguration(
-            all ->
-                all.defaultProfileFile(noProfiles()).retryStrategy(AwsRetryStrategy.doNotRetry()));
+        .overrideConfiguration(all ->
+            all.defaultProfileFile(noProfiles()).retryStrategy(AwsRetryStrategy.doNotRetry()));
   }
 }

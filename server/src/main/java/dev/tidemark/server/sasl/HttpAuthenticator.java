@@ -77,11 +77,10 @@ public final class HttpAuthenticator {
     List<String> enabled = new ArrayList<>();
     listeners.forEach(listener -> enabled.addAll(listener.enabled()));
     return enabled.stream()
-        .map(
-            name ->
-                name.equals(OAUTHBEARER)
-                    ? "Bearer realm=\"tidemark\""
-                    : "Basic realm=\"tidemark\", charset=\"UTF-8\"")
+        .map(name ->
+            name.equals(OAUTHBEARER)
+                ? "Bearer realm=\"tidemark\""
+                : "Basic realm=\"tidemark\", charset=\"UTF-8\"")
         .distinct()
         .toList();
   }
@@ -102,12 +101,11 @@ public final class HttpAuthenticator {
     }
     return CompletableFuture.supplyAsync(() -> verifyAndCache(key, authorization), executor)
         .whenComplete((principal, failure) -> waiting.release())
-        .thenCompose(
-            principal ->
-                principal.isPresent()
-                    ? CompletableFuture.completedFuture(principal)
-                    : new CompletableFuture<Optional<KafkaPrincipal>>()
-                        .completeOnTimeout(principal, failureDelayMs, TimeUnit.MILLISECONDS));
+        .thenCompose(principal ->
+            principal.isPresent()
+                ? CompletableFuture.completedFuture(principal)
+                : new CompletableFuture<Optional<KafkaPrincipal>>()
+                    .completeOnTimeout(principal, failureDelayMs, TimeUnit.MILLISECONDS));
   }
 
   @SuppressWarnings("ReferenceEquality") // every change of a credential makes a new image

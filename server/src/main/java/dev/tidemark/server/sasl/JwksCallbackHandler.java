@@ -93,18 +93,17 @@ final class JwksCallbackHandler implements AuthenticateCallbackHandler {
       return "the JWKS has no key for it";
     }
     return invalid.getErrorDetails().stream()
-        .map(
-            error ->
-                switch (error.getErrorCode()) {
-                  case ErrorCodes.EXPIRED -> "it has expired";
-                  case ErrorCodes.NOT_YET_VALID -> "it is not valid yet";
-                  case ErrorCodes.SIGNATURE_INVALID -> "its signature is wrong";
-                  case ErrorCodes.AUDIENCE_INVALID, ErrorCodes.AUDIENCE_MISSING ->
-                      "its audience is not sasl.oauthbearer.expected.audience";
-                  case ErrorCodes.ISSUER_INVALID, ErrorCodes.ISSUER_MISSING ->
-                      "its issuer is not sasl.oauthbearer.expected.issuer";
-                  default -> "it is malformed, unsigned, or lacks exp or iat";
-                })
+        .map(error ->
+            switch (error.getErrorCode()) {
+              case ErrorCodes.EXPIRED -> "it has expired";
+              case ErrorCodes.NOT_YET_VALID -> "it is not valid yet";
+              case ErrorCodes.SIGNATURE_INVALID -> "its signature is wrong";
+              case ErrorCodes.AUDIENCE_INVALID, ErrorCodes.AUDIENCE_MISSING ->
+                  "its audience is not sasl.oauthbearer.expected.audience";
+              case ErrorCodes.ISSUER_INVALID, ErrorCodes.ISSUER_MISSING ->
+                  "its issuer is not sasl.oauthbearer.expected.issuer";
+              default -> "it is malformed, unsigned, or lacks exp or iat";
+            })
         .distinct()
         .collect(Collectors.joining("; "));
   }

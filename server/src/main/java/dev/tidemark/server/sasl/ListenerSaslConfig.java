@@ -132,12 +132,11 @@ public final class ListenerSaslConfig {
     String prefix = ListenerName.saslMechanismPrefix(mechanism);
     Map<String, String> flat = new HashMap<>(texts);
     flat.keySet().removeIf(key -> key.startsWith("ssl."));
-    texts.forEach(
-        (key, text) -> {
-          if (key.startsWith(prefix)) {
-            flat.put(key.substring(prefix.length()), text);
-          }
-        });
+    texts.forEach((key, text) -> {
+      if (key.startsWith(prefix)) {
+        flat.put(key.substring(prefix.length()), text);
+      }
+    });
     Map<String, Object> values = new HashMap<>(flat);
     values.putAll(parse(flat));
     PER_MECHANISM.forEach(key -> values.put(prefix + key, values.get(key)));

@@ -29,19 +29,19 @@ final class ScramCallbackHandler implements AuthenticateCallbackHandler {
   public void handle(Callback[] callbacks) throws UnsupportedCallbackException {
     String user = "";
     for (Callback callback : callbacks) {
-      if (callback instanceof NameCallback name) {
-        user = name.getDefaultName();
-      } else if (callback instanceof DelegationTokenCredentialCallback) {
-        throw new SaslAuthenticationException(
-            "Delegation tokens are not supported; authenticate as a SCRAM user, without tokenauth");
-      } else if (callback instanceof ScramCredentialCallback lookup) {
-        ScramCredentialData found =
-            credentials.get().mechanisms().getOrDefault(mechanism, Map.of()).get(user);
-        if (found != null) {
-          lookup.scramCredential(found.toCredential());
+      switch (callback) {
+        case NameCallback name -> user = name.getDefaultName();
+        case DelegationTokenCredentialCallback _ ->
+            throw new SaslAuthenticationException(
+                "Delegation tokens are not supported; authenticate as a SCRAM user, without tokenauth");
+        case ScramCredentialCallback lookup -> {
+          ScramCredentialData found =
+              credentials.get().mechanisms().getOrDefault(mechanism, Map.of()).get(user);
+          if (found != null) {
+            lookup.scramCredential(found.toCredential());
+          }
         }
-      } else {
-        throw new UnsupportedCallbackException(callback);
+        default -> throw new UnsupportedCallbackException(callback);
       }
     }
   }

@@ -127,9 +127,8 @@ public final class ClusterCalls {
     Node first = preferred;
     List<Node> candidates = new ArrayList<>(List.of(first));
     brokers.stream()
-        .filter(
-            one ->
-                !one.isFenced() && !(one.port() == first.port() && one.host().equals(first.host())))
+        .filter(one ->
+            !one.isFenced() && !(one.port() == first.port() && one.host().equals(first.host())))
         .forEach(candidates::add);
     List<String> failures = new ArrayList<>();
     int timeouts = 0;
@@ -252,15 +251,14 @@ public final class ClusterCalls {
       Node broker, ConfigResource.Type type, Collection<String> names, List<String> keys)
       throws IOException {
     var request = new DescribeConfigsRequestData();
-    names.forEach(
-        name ->
-            request
-                .resources()
-                .add(
-                    new DescribeConfigsRequestData.DescribeConfigsResource()
-                        .setResourceType(type.id())
-                        .setResourceName(name)
-                        .setConfigurationKeys(keys)));
+    names.forEach(name ->
+        request
+            .resources()
+            .add(
+                new DescribeConfigsRequestData.DescribeConfigsResource()
+                    .setResourceType(type.id())
+                    .setResourceName(name)
+                    .setConfigurationKeys(keys)));
     Map<String, Map<String, String>> configs = new HashMap<>();
     for (var result : ((DescribeConfigsResponseData) call(broker, request, TIMEOUT_MS)).results()) {
       if (result.errorCode() != Errors.UNKNOWN_TOPIC_OR_PARTITION.code()) {

@@ -62,13 +62,11 @@ public record ControllerReport(
             .sorted()
             .toList(),
         quorum.currentVoters().stream()
-            .filter(
-                voter ->
-                    quorum.observers().stream()
-                        .anyMatch(
-                            one ->
-                                one.replicaId() == voter.replicaId()
-                                    && one.lastFetchTimestamp() > voter.lastFetchTimestamp()))
+            .filter(voter ->
+                quorum.observers().stream()
+                    .anyMatch(one ->
+                        one.replicaId() == voter.replicaId()
+                            && one.lastFetchTimestamp() > voter.lastFetchTimestamp()))
             .map(one -> one.replicaId())
             .toList(),
         reassignments(calls, broker));
@@ -85,11 +83,9 @@ public record ControllerReport(
     for (var topic : response.topics()) {
       topic
           .partitions()
-          .forEach(
-              one ->
-                  adding.put(
-                      new TopicPartition(topic.name(), one.partitionIndex()),
-                      one.addingReplicas()));
+          .forEach(one ->
+              adding.put(
+                  new TopicPartition(topic.name(), one.partitionIndex()), one.addingReplicas()));
     }
     return adding;
   }

@@ -190,13 +190,12 @@ public record HangingTransaction(
             calls.call(coordinator, describe, ClusterCalls.TIMEOUT_MS);
     for (var known : described.transactionStates()) {
       ClusterCalls.check("DescribeTransactions", known.errorCode(), null);
-      suspects.removeIf(
-          suspect -> {
-            var topic = known.topics().find(suspect.topic());
-            return suspect.producerId() == known.producerId()
-                && topic != null
-                && topic.partitions().contains(suspect.partition());
-          });
+      suspects.removeIf(suspect -> {
+        var topic = known.topics().find(suspect.topic());
+        return suspect.producerId() == known.producerId()
+            && topic != null
+            && topic.partitions().contains(suspect.partition());
+      });
     }
   }
 }

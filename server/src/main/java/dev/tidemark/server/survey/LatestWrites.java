@@ -27,14 +27,12 @@ public final class LatestWrites {
       }
     }
     List<CompletableFuture<ApiMessage>> pending = new ArrayList<>();
-    byLeader.forEach(
-        (id, asked) -> {
-          var request = OffsetListing.request(asked, ListOffsetsRequest.MAX_TIMESTAMP);
-          pending.add(
-              ClusterCalls.async(
-                      () -> calls.call(survey.broker(id), request, ClusterCalls.TIMEOUT_MS))
-                  .exceptionally(failure -> new ListOffsetsResponseData()));
-        });
+    byLeader.forEach((id, asked) -> {
+      var request = OffsetListing.request(asked, ListOffsetsRequest.MAX_TIMESTAMP);
+      pending.add(
+          ClusterCalls.async(() -> calls.call(survey.broker(id), request, ClusterCalls.TIMEOUT_MS))
+              .exceptionally(failure -> new ListOffsetsResponseData()));
+    });
     Map<TopicPartition, Long> timesMs = new HashMap<>();
     for (CompletableFuture<ApiMessage> response : pending) {
       OffsetListing.results(response.join())

@@ -81,7 +81,7 @@ public final class LostTailCalls {
 
   /** Deletes a lost tail on its broker. */
   public void drop(Node broker, LostTailId id) throws IOException {
-    LostTailField.Result unused = send(broker, Call.CHANGE, "drop " + arguments(id));
+    LostTailField.Result _ = send(broker, Call.CHANGE, "drop " + arguments(id));
   }
 
   private static String arguments(LostTailId id) {
@@ -140,22 +140,19 @@ public final class LostTailCalls {
         .forEach(
             (id, report) -> pending.put(id, ClusterCalls.async(() -> list(report.node(), null))));
     Map<String, LostTailEntry> tails = new TreeMap<>();
-    pending.forEach(
-        (id, response) -> {
-          try {
-            Listed listed = response.join();
-            listed
-                .entries()
-                .forEach(entry -> tails.put(LostTailId.of(id, entry).toString(), entry));
-            if (!listed.unreadable().isEmpty() || listed.count() > listed.entries().size()) {
-              gaps.accept(
-                  "Broker %d listed only some of its lost tails; see 'tidemark lost-tail list'."
-                      .formatted(id));
-            }
-          } catch (CompletionException e) {
-            gaps.accept(ClusterCalls.reason(e));
-          }
-        });
+    pending.forEach((id, response) -> {
+      try {
+        Listed listed = response.join();
+        listed.entries().forEach(entry -> tails.put(LostTailId.of(id, entry).toString(), entry));
+        if (!listed.unreadable().isEmpty() || listed.count() > listed.entries().size()) {
+          gaps.accept(
+              "Broker %d listed only some of its lost tails; see 'tidemark lost-tail list'."
+                  .formatted(id));
+        }
+      } catch (CompletionException e) {
+        gaps.accept(ClusterCalls.reason(e));
+      }
+    });
     return tails;
   }
 

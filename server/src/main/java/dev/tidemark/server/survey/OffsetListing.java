@@ -59,12 +59,11 @@ public final class OffsetListing {
   public static Map<TopicPartition, Long> offsets(ApiMessage response) {
     Map<TopicPartition, Long> offsets = new HashMap<>();
     results(response)
-        .forEach(
-            (partition, result) -> {
-              if (result.errorCode() == Errors.NONE.code()) {
-                offsets.put(partition, result.offset());
-              }
-            });
+        .forEach((partition, result) -> {
+          if (result.errorCode() == Errors.NONE.code()) {
+            offsets.put(partition, result.offset());
+          }
+        });
     return offsets;
   }
 

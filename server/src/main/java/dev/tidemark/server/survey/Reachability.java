@@ -38,16 +38,11 @@ public record Reachability(List<Integer> silent, boolean hasController) {
       if (!node.isFenced()) {
         responds.put(
             node.id(),
-            ClusterCalls.async(
-                    () ->
-                        calls
-                            .caller()
-                            .call(
-                                node.host(),
-                                node.port(),
-                                new ApiVersionsRequestData(),
-                                0,
-                                TIMEOUT_MS))
+            ClusterCalls.async(() ->
+                    calls
+                        .caller()
+                        .call(
+                            node.host(), node.port(), new ApiVersionsRequestData(), 0, TIMEOUT_MS))
                 .handle((response, failure) -> failure == null));
       }
     }

@@ -38,12 +38,11 @@ public final class ResentSearch {
   public static Stream<ProducerSequence> sequencesOf(RecordBatch batch) {
     return IntStream.range(
             0, batch.baseSequence() < 0 ? 0 : (int) (batch.nextOffset() - batch.baseOffset()))
-        .mapToObj(
-            i ->
-                new ProducerSequence(
-                    batch.producerId(),
-                    batch.producerEpoch(),
-                    DefaultRecordBatch.incrementSequence(batch.baseSequence(), i)));
+        .mapToObj(i ->
+            new ProducerSequence(
+                batch.producerId(),
+                batch.producerEpoch(),
+                DefaultRecordBatch.incrementSequence(batch.baseSequence(), i)));
   }
 
   /** Throws unless a record that it has not found is known not to have been resent. */
@@ -61,12 +60,11 @@ public final class ResentSearch {
       for (RecordBatch batch : MemoryRecords.readableRecords(batches).batches()) {
         sequencesOf(batch)
             .filter(wanted::remove)
-            .forEach(
-                one ->
-                    found.put(
-                        one,
-                        batch.baseOffset()
-                            + ((one.sequence() - batch.baseSequence()) & Integer.MAX_VALUE)));
+            .forEach(one ->
+                found.put(
+                    one,
+                    batch.baseOffset()
+                        + ((one.sequence() - batch.baseSequence()) & Integer.MAX_VALUE)));
         offset = batch.nextOffset();
       }
     }

@@ -63,20 +63,18 @@ public record Survey(
     Map<Integer, CompletableFuture<BrokerReport>> pending = new TreeMap<>();
     brokers.stream()
         .filter(node -> !node.isFenced())
-        .forEach(
-            node ->
-                pending.put(
-                    node.id(), ClusterCalls.async(() -> BrokerReport.fetch(calls, node, query))));
+        .forEach(node ->
+            pending.put(
+                node.id(), ClusterCalls.async(() -> BrokerReport.fetch(calls, node, query))));
     Map<Integer, BrokerReport> reports = new TreeMap<>();
     Map<Integer, Throwable> unresponsive = new TreeMap<>();
-    pending.forEach(
-        (id, report) -> {
-          try {
-            reports.put(id, report.join());
-          } catch (CompletionException e) {
-            unresponsive.put(id, requireNonNull(e.getCause()));
-          }
-        });
+    pending.forEach((id, report) -> {
+      try {
+        reports.put(id, report.join());
+      } catch (CompletionException e) {
+        unresponsive.put(id, requireNonNull(e.getCause()));
+      }
+    });
     ControllerReport controller = firstTry.join().orElse(null);
     // Prefer a broker that holds its lease, since one without it may be isolated and have stale
     // metadata.
@@ -111,18 +109,17 @@ public record Survey(
     if (controller != null) {
       controller
           .reassignments()
-          .forEach(
-              (partition, adding) ->
-                  partitions.computeIfPresent(
-                      partition,
-                      (key, one) ->
-                          new PartitionFacts(
-                              one.partition(),
-                              one.leader(),
-                              one.leaderEpoch(),
-                              one.replicas(),
-                              one.isr(),
-                              adding)));
+          .forEach((partition, adding) ->
+              partitions.computeIfPresent(
+                  partition,
+                  (key, one) ->
+                      new PartitionFacts(
+                          one.partition(),
+                          one.leader(),
+                          one.leaderEpoch(),
+                          one.replicas(),
+                          one.isr(),
+                          adding)));
     }
     boolean hidesTopics =
         HiddenTopics.exist(calls, reports.values().stream().map(BrokerReport::node).toList());
@@ -150,10 +147,9 @@ public record Survey(
     return brokers.stream()
         .filter(node -> node.id() == id)
         .findAny()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "there is no broker " + id + "; see 'tidemark broker list'"));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "there is no broker " + id + "; see 'tidemark broker list'"));
   }
 
   /** Returns whether a broker is unfenced, responded and holds its lease. */
@@ -198,11 +194,10 @@ public record Survey(
     for (ReplicationSnapshot snapshot : snapshots()) {
       snapshot
           .replicas()
-          .forEach(
-              one ->
-                  replicas
-                      .computeIfAbsent(one.topicPartition(), key -> new TreeMap<>())
-                      .put(snapshot.brokerId(), one));
+          .forEach(one ->
+              replicas
+                  .computeIfAbsent(one.topicPartition(), key -> new TreeMap<>())
+                  .put(snapshot.brokerId(), one));
     }
     return replicas;
   }
@@ -220,11 +215,10 @@ public record Survey(
       return null;
     }
     Map<String, Set<Redundancy>> topics = new HashMap<>();
-    partitions.forEach(
-        (key, one) ->
-            topics
-                .computeIfAbsent(key.topic(), name -> new HashSet<>())
-                .add(new Redundancy(one.isr(), rules(key.topic()).requiredIsr(one))));
+    partitions.forEach((key, one) ->
+        topics
+            .computeIfAbsent(key.topic(), name -> new HashSet<>())
+            .add(new Redundancy(one.isr(), rules(key.topic()).requiredIsr(one))));
     // A node that was just killed is fenced before it counts as lagging.
     Set<Integer> down = new HashSet<>(quorum.laggingVoters());
     brokers.stream().filter(Node::isFenced).forEach(node -> down.add(node.id()));

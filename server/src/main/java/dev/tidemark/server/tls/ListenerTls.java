@@ -134,7 +134,7 @@ public final class ListenerTls {
         new TlsHandshake(
             channel, executor, session -> onAccepted(channel, session, onSecured), onFailure);
     handshakes.put(channel, handshake);
-    var unused = channel.closeFuture().addListener(closed -> handshakes.remove(channel));
+    var _ = channel.closeFuture().addListener(closed -> handshakes.remove(channel));
     handshake.accept(
         first -> credentials.engines().accepting(channel.alloc(), first), HANDSHAKE_TIMEOUT_MS);
   }
@@ -251,6 +251,6 @@ public final class ListenerTls {
 
   void close() throws InterruptedException {
     executor.shutdownNow();
-    boolean unused = executor.awaitTermination(THREAD_IDLE_SECONDS, TimeUnit.SECONDS);
+    boolean _ = executor.awaitTermination(THREAD_IDLE_SECONDS, TimeUnit.SECONDS);
   }
 }

@@ -38,20 +38,19 @@ public final class NodeTls {
     config
         .allListeners()
         .protocols()
-        .forEach(
-            (name, protocol) -> {
-              if (ListenerProtocols.usesTls(protocol)) {
-                Map<String, String> texts = security.ofListener(name);
-                // As in Kafka, SASL_SSL requests client certificates only with the
-                // listener-prefixed key.
-                if (ListenerProtocols.usesSasl(protocol)
-                    && !security.all().containsKey(SecurityConfigs.prefixOf(name) + CLIENT_AUTH)) {
-                  texts.remove(CLIENT_AUTH);
-                }
-                listeners.put(
-                    name, new ListenerTls(name, host(config, name), texts, use(config, name)));
-              }
-            });
+        .forEach((name, protocol) -> {
+          if (ListenerProtocols.usesTls(protocol)) {
+            Map<String, String> texts = security.ofListener(name);
+            // As in Kafka, SASL_SSL requests client certificates only with the
+            // listener-prefixed key.
+            if (ListenerProtocols.usesSasl(protocol)
+                && !security.all().containsKey(SecurityConfigs.prefixOf(name) + CLIENT_AUTH)) {
+              texts.remove(CLIENT_AUTH);
+            }
+            listeners.put(
+                name, new ListenerTls(name, host(config, name), texts, use(config, name)));
+          }
+        });
     String https = SecurityConfigs.HTTP_LISTENER;
     this.http =
         config.usesHttps()
@@ -111,13 +110,12 @@ public final class NodeTls {
               all().forEach(ListenerTls::reloadIfChanged);
               return true;
             },
-            Reply.whenDone(
-                failure -> {
-                  if (failure != null) {
-                    LOG.error("Reloading the key stores and trust stores failed.", failure);
-                  }
-                  watch(shard);
-                }));
+            Reply.whenDone(failure -> {
+              if (failure != null) {
+                LOG.error("Reloading the key stores and trust stores failed.", failure);
+              }
+              watch(shard);
+            }));
   }
 
   private Stream<ListenerTls> all() {

@@ -78,7 +78,7 @@ final class TlsCredentials {
     }
     if (use == Use.INTER_BROKER) {
       try {
-        SslEngineFactory unused = load(true);
+        SslEngineFactory _ = load(true);
       } catch (KafkaException e) {
         throw invalid(
             "brokers could not connect to each other, because a handshake with this broker's own certificate fails (%s). Put the CA that signed it in ssl.truststore.location; with ssl.client.auth, the certificate must also allow clientAuth"
@@ -93,7 +93,7 @@ final class TlsCredentials {
     factory.configure(configs);
     SslEngineFactory loaded = factory.sslEngineFactory();
     // Unknown protocols and cipher suites are only rejected when an engine is made.
-    SSLEngine unused = loaded.createServerSslEngine("", 0);
+    SSLEngine _ = loaded.createServerSslEngine("", 0);
     return loaded;
   }
 

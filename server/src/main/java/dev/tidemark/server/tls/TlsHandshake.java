@@ -93,7 +93,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
   private void start(long timeoutMs) {
     stepTimeoutMs = timeoutMs;
     awaitPeer();
-    var unused = channel.closeFuture().addListener(closed -> stopWaiting());
+    var _ = channel.closeFuture().addListener(closed -> stopWaiting());
     channel.pipeline().addFirst(this).addFirst(inputLimit);
   }
 
@@ -136,14 +136,13 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
       return;
     }
     stopWaiting();
-    executor.execute(
-        () -> {
-          // Skip closed channels, so that the backlog after a flood drains quickly.
-          if (channel.isOpen()) {
-            task.run();
-            afterStep();
-          }
-        });
+    executor.execute(() -> {
+      // Skip closed channels, so that the backlog after a flood drains quickly.
+      if (channel.isOpen()) {
+        task.run();
+        afterStep();
+      }
+    });
   }
 
   private void afterStep() {
@@ -158,7 +157,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     if (!failed) {
       failed = true;
       onFailure.accept(reason);
-      var unused = channel.close();
+      var _ = channel.close();
     }
   }
 
@@ -195,7 +194,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     } else if (secured) {
       context.fireExceptionCaught(cause);
     } else {
-      var unused = channel.close();
+      var _ = channel.close();
     }
   }
 

@@ -16,7 +16,7 @@ export function diff(before, after) {
   const common = commonLengths(a.slice(start, endA), b.slice(start, endB));
 
   const lines = [];
-  for (let i = 0, j = 0; i < a.length || j < b.length; ) {
+  for (let i = 0, j = 0; i < a.length || j < b.length;) {
     const isOutside = i < start || (i >= endA && j >= endB);
     if (isOutside || (i < endA && j < endB && a[i] === b[j])) {
       lines.push({ text: after[j], oldNumber: ++i, newNumber: ++j });

@@ -13,23 +13,21 @@ import org.junit.jupiter.api.Test;
 class ReplicationQuotaLincheckTest {
   @Test
   void aShardMayCheckTheQuotaWhileAnotherSetsTheRateToZero() {
-    explore(
-        () -> {
-          ReplicationQuota quota = new ReplicationQuota(QuotaWindow.defaults());
-          quota.bytesPerSecond(1_000);
-          quota.record(0, 5_000);
-          inParallel(() -> quota.bytesPerSecond(0), () -> assertTrue(quota.isExceeded(0)));
-        });
+    explore(() -> {
+      ReplicationQuota quota = new ReplicationQuota(QuotaWindow.defaults());
+      quota.bytesPerSecond(1_000);
+      quota.record(0, 5_000);
+      inParallel(() -> quota.bytesPerSecond(0), () -> assertTrue(quota.isExceeded(0)));
+    });
   }
 
   @Test
   void theBytesOfAllShardsCount() {
-    explore(
-        () -> {
-          ReplicationQuota quota = new ReplicationQuota(QuotaWindow.defaults());
-          quota.bytesPerSecond(1_000);
-          inParallel(() -> quota.record(0, 2_000), () -> quota.record(0, 3_000));
-          assertEquals(5_000, quota.throttleTimeMs(0));
-        });
+    explore(() -> {
+      ReplicationQuota quota = new ReplicationQuota(QuotaWindow.defaults());
+      quota.bytesPerSecond(1_000);
+      inParallel(() -> quota.record(0, 2_000), () -> quota.record(0, 3_000));
+      assertEquals(5_000, quota.throttleTimeMs(0));
+    });
   }
 }

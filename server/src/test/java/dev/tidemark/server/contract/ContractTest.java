@@ -28,18 +28,18 @@ class ContractTest {
   @CsvSource(
       textBlock =
           """
-      # replicas, ISR, min ISR, slack, unclean, broker losses, copies now, weakest link
-      3, 3, 2, 0, false, 1, 3, not-synced
-      3, 3, 1, 0, false, 0, 3, min-isr-one
-      1, 1, 2, 0, false, 0, 1, single-replica
-      3, 3, 3, 0, false, 2, 3, no-spare-replica
-      3, 3, 2, 0, true,  0, 3, unclean-election-enabled
-      3, 1, 2, 0, false, 1, 0, under-min-isr
-      3, 0, 2, 0, false, 1, 0, offline
-      3, 3, 2, 1, false, 1, 2, not-synced
-      5, 5, 3, 2, false, 2, 3, not-synced
-      5, 3, 2, 1, false, 1, 0, under-min-isr
-      """)
+          # replicas, ISR, min ISR, slack, unclean, broker losses, copies now, weakest link
+          3, 3, 2, 0, false, 1, 3, not-synced
+          3, 3, 1, 0, false, 0, 3, min-isr-one
+          1, 1, 2, 0, false, 0, 1, single-replica
+          3, 3, 3, 0, false, 2, 3, no-spare-replica
+          3, 3, 2, 0, true,  0, 3, unclean-election-enabled
+          3, 1, 2, 0, false, 1, 0, under-min-isr
+          3, 0, 2, 0, false, 1, 0, offline
+          3, 3, 2, 1, false, 1, 2, not-synced
+          5, 5, 3, 2, false, 2, 3, not-synced
+          5, 3, 2, 1, false, 1, 0, under-min-isr
+          """)
   void durabilityIsThatOfTheWeakestPartition(
       int replicas,
       int isr,

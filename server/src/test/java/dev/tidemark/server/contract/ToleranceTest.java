@@ -51,10 +51,8 @@ class ToleranceTest {
       int needed = 1 + random.nextInt(rackOf.length);
       int smallestFatalLoss =
           IntStream.range(0, 1 << 4)
-              .filter(
-                  lost ->
-                      Arrays.stream(rackOf).filter(rack -> (lost & (1 << rack)) == 0).count()
-                          < needed)
+              .filter(lost ->
+                  Arrays.stream(rackOf).filter(rack -> (lost & (1 << rack)) == 0).count() < needed)
               .map(Integer::bitCount)
               .min()
               .orElseThrow();

@@ -71,11 +71,10 @@ class DoctorTest {
     assertThat(diagnose(new WaitingCopy("orders", 3, 700_000_000, false)).causes())
         .filteredOn(cause -> cause.check().equals("repair-needs-space"))
         .singleElement()
-        .satisfies(
-            cause -> {
-              assertThat(cause.message()).contains("needs 700");
-              assertThat(cause.remedy()).contains("delete the directory orders-3 on broker 1");
-            });
+        .satisfies(cause -> {
+          assertThat(cause.message()).contains("needs 700");
+          assertThat(cause.remedy()).contains("delete the directory orders-3 on broker 1");
+        });
   }
 
   @Test

@@ -75,13 +75,12 @@ class DescriptorPoolTest {
     evictAll();
     IOException exhausted = new IOException("Too many open files");
 
-    assertThatThrownBy(
-            () ->
-                files.retrying(
-                    root,
-                    () -> {
-                      throw exhausted;
-                    }))
+    assertThatThrownBy(() ->
+            files.retrying(
+                root,
+                () -> {
+                  throw exhausted;
+                }))
         .isSameAs(exhausted);
 
     assertThat(pool.size()).isZero();
@@ -97,13 +96,12 @@ class DescriptorPoolTest {
       open.put("f" + i, write(directory.directory("d0"), "f" + i));
     }
     FutureTask<Void> renames =
-        new FutureTask<>(
-            () -> {
-              for (int i = 0; i < 500; i++) {
-                directory.rename("d" + i, "d" + (i + 1));
-              }
-              return null;
-            });
+        new FutureTask<>(() -> {
+          for (int i = 0; i < 500; i++) {
+            directory.rename("d" + i, "d" + (i + 1));
+          }
+          return null;
+        });
     new Thread(renames).start();
     do {
       for (var file : open.entrySet()) {

@@ -27,11 +27,10 @@ class FileAccessTest {
     try (Stream<Path> created = Files.walk(data)) {
       assertThat(created)
           .hasSizeGreaterThan(4)
-          .allSatisfy(
-              path ->
-                  assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
-                      .as(path.toString())
-                      .endsWith("---"));
+          .allSatisfy(path ->
+              assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
+                  .as(path.toString())
+                  .endsWith("---"));
     }
   }
 }

@@ -55,13 +55,13 @@ class OpenFileLincheckTest {
 
     @Operation
     public byte evictAndRead() throws IOException {
-      boolean unused = pool.shed();
+      boolean _ = pool.shed();
       return readSlice();
     }
 
     @Operation(nonParallelGroup = "owner")
     public void evictAndRename() throws IOException {
-      boolean unused = pool.shed();
+      boolean _ = pool.shed();
       directory.rename("" + renames, "" + ++renames);
     }
 

@@ -145,11 +145,10 @@ class HttpEndpointTest {
             400,
             "hello\r\n",
             400)
-        .forEach(
-            (request, status) ->
-                assertThat(send(connect(), request))
-                    .startsWith("HTTP/1.1 " + status)
-                    .contains("Connection: close", "{\"error\":"));
+        .forEach((request, status) ->
+            assertThat(send(connect(), request))
+                .startsWith("HTTP/1.1 " + status)
+                .contains("Connection: close", "{\"error\":"));
   }
 
   @ParameterizedTest

@@ -14,13 +14,12 @@ class MemoryBudgetLincheckTest {
 
   @Test
   void aResponseThatGrowsWhileItsConnectionClosesKeepsNoMemory() {
-    explore(
-        () -> {
-          MemoryBudget budget = new MemoryBudget(0);
-          MemoryBudget.Account account = budget.new Account();
-          inParallel(() -> tryReserve(account), account::close);
-          assertTrue(tryReserve(budget.new Account()));
-        });
+    explore(() -> {
+      MemoryBudget budget = new MemoryBudget(0);
+      MemoryBudget.Account account = budget.new Account();
+      inParallel(() -> tryReserve(account), account::close);
+      assertTrue(tryReserve(budget.new Account()));
+    });
   }
 
   private static boolean tryReserve(MemoryBudget.Account account) {

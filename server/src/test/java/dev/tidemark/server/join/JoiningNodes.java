@@ -73,12 +73,11 @@ final class JoiningNodes {
 
   /** The result is the node id, once the node serves. */
   Future<Integer> launch(int machine, String... lines) {
-    return starters.submit(
-        () -> {
-          Map<String, String> configs = JoiningStart.prepare(configs(machine, lines), users);
-          running.put(machine, BrokerProcess.start(configs, false));
-          return Integer.valueOf(configs.get("node.id"));
-        });
+    return starters.submit(() -> {
+      Map<String, String> configs = JoiningStart.prepare(configs(machine, lines), users);
+      running.put(machine, BrokerProcess.start(configs, false));
+      return Integer.valueOf(configs.get("node.id"));
+    });
   }
 
   int start(int machine, String... lines) throws Exception {

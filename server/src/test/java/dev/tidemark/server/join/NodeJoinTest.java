@@ -92,17 +92,15 @@ class NodeJoinTest {
       var record = new ProducerRecord<String, String>("t", "x");
       AtomicLong written = new AtomicLong(producer.send(record).get().offset());
       Future<List<Integer>> growth =
-          CompletableFuture.supplyAsync(
-              () ->
-                  assertDoesNotThrow(
-                      () -> {
-                        List<Integer> ids = nodes.startTogether(join, 2, 3);
-                        nodes.awaitVoters(admin, 1, 2, 3);
-                        ids.add(nodes.start(4, "tidemark.join=" + nodes.controller(2)));
-                        ids.add(nodes.start(5, "tidemark.join=" + nodes.client(4), "node.id=50"));
-                        nodes.awaitVoters(admin, 1, 2, 3, 4, 5);
-                        return ids;
-                      }));
+          CompletableFuture.supplyAsync(() ->
+              assertDoesNotThrow(() -> {
+                List<Integer> ids = nodes.startTogether(join, 2, 3);
+                nodes.awaitVoters(admin, 1, 2, 3);
+                ids.add(nodes.start(4, "tidemark.join=" + nodes.controller(2)));
+                ids.add(nodes.start(5, "tidemark.join=" + nodes.client(4), "node.id=50"));
+                nodes.awaitVoters(admin, 1, 2, 3, 4, 5);
+                return ids;
+              }));
       Await.until(
           "five voters",
           () -> {
@@ -213,10 +211,9 @@ class NodeJoinTest {
   private static boolean isAReportBackingOff() {
     return Thread.getAllStackTraces().entrySet().stream()
         .filter(thread -> thread.getKey().getName().equals("spare-address"))
-        .anyMatch(
-            thread ->
-                thread.getValue().length > 0
-                    && thread.getValue()[0].getMethodName().startsWith("sleep"));
+        .anyMatch(thread ->
+            thread.getValue().length > 0
+                && thread.getValue()[0].getMethodName().startsWith("sleep"));
   }
 
   private static void setLevel(Admin admin, int level, FeatureUpdate.UpgradeType type)

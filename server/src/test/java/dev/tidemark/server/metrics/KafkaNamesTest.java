@@ -98,13 +98,11 @@ class KafkaNamesTest {
     QUERIED
         .lines()
         .map(line -> line.split(" ", -1))
-        .forEach(
-            row ->
-                Arrays.stream(row)
-                    .skip(1)
-                    .forEach(
-                        ending ->
-                            assertThat(text).containsPattern("\n" + row[0] + ending + "[{ ]")));
+        .forEach(row ->
+            Arrays.stream(row)
+                .skip(1)
+                .forEach(
+                    ending -> assertThat(text).containsPattern("\n" + row[0] + ending + "[{ ]")));
     assertThat(text.contains("kafka_server_kafkaserver_linux_disk_write_bytes "))
         .isEqualTo(Files.isReadable(Path.of("/proc/self/io")));
     assertThat(text)

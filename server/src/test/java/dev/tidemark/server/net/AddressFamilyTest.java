@@ -30,7 +30,7 @@ class AddressFamilyTest {
   @AfterEach
   void stop() throws InterruptedException {
     if (loop != null) {
-      var unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).sync();
+      var _ = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).sync();
     }
   }
 

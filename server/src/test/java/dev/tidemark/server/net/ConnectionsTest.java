@@ -99,11 +99,10 @@ class ConnectionsTest {
         change(() -> network().connections().maxConnectionsPerIp(2));
         try (Socket second = connect()) {
           assertThat(isAccepted(second)).isTrue();
-          change(
-              () -> {
-                network().connections().maxConnections(2);
-                network().connections().maxConnectionsPerIp(9);
-              });
+          change(() -> {
+            network().connections().maxConnections(2);
+            network().connections().maxConnectionsPerIp(9);
+          });
           try (Socket third = connect()) {
             assertThat(third.getInputStream().read()).isEqualTo(-1);
           }
@@ -113,12 +112,11 @@ class ConnectionsTest {
 
     /** Returns once the change applies to new connections. */
     private void change(Runnable change) throws Exception {
-      long unused =
-          onShard(
-              () -> {
-                change.run();
-                return 0;
-              });
+      long _ =
+          onShard(() -> {
+            change.run();
+            return 0;
+          });
     }
 
     private static boolean isAccepted(Socket socket) throws Exception {
@@ -134,13 +132,11 @@ class ConnectionsTest {
       List<Integer> used = new CopyOnWriteArrayList<>();
       List<Connection.Acceptor> acceptors = new ArrayList<>();
       IntStream.range(0, shards)
-          .forEach(
-              index ->
-                  acceptors.add(
-                      connection -> {
-                        used.add(index);
-                        return new Echo();
-                      }));
+          .forEach(index ->
+              acceptors.add(connection -> {
+                used.add(index);
+                return new Echo();
+              }));
       listen(new ShardNetwork(shard(), NetworkConfig.defaults()), "PLAINTEXT", null, acceptors);
 
       try (Socket a = connect();

@@ -115,21 +115,20 @@ class FrameMemoryTest {
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
         answers.add(answer);
         Thread peer =
-            new Thread(
-                () -> {
-                  try {
-                    byte[] frame = new byte[frameBytes];
-                    java.util.Arrays.fill(frame, filling);
-                    DataOutputStream out = new DataOutputStream(socket.getOutputStream());
-                    out.writeInt(frameBytes);
-                    out.write(frame, 0, sentBytes);
-                    mayFinish.await();
-                    out.write(frame, sentBytes, frameBytes - sentBytes);
-                    answer.complete(readFrame(new DataInputStream(socket.getInputStream())));
-                  } catch (IOException | InterruptedException e) {
-                    answer.completeExceptionally(e);
-                  }
-                });
+            new Thread(() -> {
+              try {
+                byte[] frame = new byte[frameBytes];
+                java.util.Arrays.fill(frame, filling);
+                DataOutputStream out = new DataOutputStream(socket.getOutputStream());
+                out.writeInt(frameBytes);
+                out.write(frame, 0, sentBytes);
+                mayFinish.await();
+                out.write(frame, sentBytes, frameBytes - sentBytes);
+                answer.complete(readFrame(new DataInputStream(socket.getInputStream())));
+              } catch (IOException | InterruptedException e) {
+                answer.completeExceptionally(e);
+              }
+            });
         peer.start();
       }
       try (Socket healthy = connect()) {

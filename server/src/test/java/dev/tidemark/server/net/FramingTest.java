@@ -78,19 +78,18 @@ class FramingTest {
       }
       try (Socket socket = connect()) {
         CompletableFuture<Void> writing =
-            CompletableFuture.runAsync(
-                () -> {
-                  try {
-                    DataOutputStream out = new DataOutputStream(socket.getOutputStream());
-                    for (byte[] frame : frames) {
-                      out.writeInt(frame.length);
-                      out.write(frame);
-                    }
-                    out.flush();
-                  } catch (IOException e) {
-                    throw new java.io.UncheckedIOException(e);
-                  }
-                });
+            CompletableFuture.runAsync(() -> {
+              try {
+                DataOutputStream out = new DataOutputStream(socket.getOutputStream());
+                for (byte[] frame : frames) {
+                  out.writeInt(frame.length);
+                  out.write(frame);
+                }
+                out.flush();
+              } catch (IOException e) {
+                throw new java.io.UncheckedIOException(e);
+              }
+            });
         DataInputStream in = new DataInputStream(socket.getInputStream());
         for (byte[] frame : frames) {
           assertThat(readFrame(in)).isEqualTo(frame);

@@ -213,12 +213,10 @@ class NettyDialerTest {
           Await.until("the first response", () -> onShard(own.memory()::usedBytes) == bytes);
           new DataOutputStream(waiting.getOutputStream()).writeInt(bytes);
           shard()
-              .execute(
-                  () ->
-                      shard()
-                          .timers()
-                          .schedule(
-                              3 * HeldFrames.CHECK_INTERVAL_MS, () -> heard.add("still open")));
+              .execute(() ->
+                  shard()
+                      .timers()
+                      .schedule(3 * HeldFrames.CHECK_INTERVAL_MS, () -> heard.add("still open")));
           assertThat(next()).isEqualTo("still open");
 
           for (Socket socket : List.of(slow, waiting)) {
@@ -243,19 +241,18 @@ class NettyDialerTest {
         first.connect(full.getLocalSocketAddress());
         second.connect(full.getLocalSocketAddress());
         shard()
-            .execute(
-                () -> {
-                  shard()
-                      .timers()
-                      .schedule(
-                          2_000,
-                          () -> {
-                            if (connection == null) {
-                              heard.add("the request timed out");
-                            }
-                          });
-                  dialer.connect("host", addresses, port(), null, 2_000, new Caller());
-                });
+            .execute(() -> {
+              shard()
+                  .timers()
+                  .schedule(
+                      2_000,
+                      () -> {
+                        if (connection == null) {
+                          heard.add("the request timed out");
+                        }
+                      });
+              dialer.connect("host", addresses, port(), null, 2_000, new Caller());
+            });
         assertThat(next()).isEqualTo("connected");
         assertThat(connection.remoteAddress()).isNotEqualTo(silent);
 

@@ -42,33 +42,30 @@ class NettyShardTest {
 
   @Test
   void runsTimersInTheOrderOfDueTimeAndScheduling() throws InterruptedException {
-    shard.execute(
-        () -> {
-          shard.timers().schedule(20, () -> seen.add("late"));
-          shard.timers().schedule(5, () -> seen.add("cancelled")).cancel();
-          shard.timers().schedule(5, () -> seen.add("early"));
-          shard.timers().schedule(5, () -> seen.add("early, second"));
-        });
+    shard.execute(() -> {
+      shard.timers().schedule(20, () -> seen.add("late"));
+      shard.timers().schedule(5, () -> seen.add("cancelled")).cancel();
+      shard.timers().schedule(5, () -> seen.add("early"));
+      shard.timers().schedule(5, () -> seen.add("early, second"));
+    });
     assertThat(take(3)).containsExactly("early", "early, second", "late");
   }
 
   @Test
   void completesBackgroundWorkAsItsOwnEventInTheOrderOfOneQueue() throws InterruptedException {
     CountDownLatch gate = new CountDownLatch(1);
-    shard.execute(
-        () -> {
-          shard.background().run("a", () -> opened(gate), Reply.whenDone(f -> seen.add("a1")));
-          shard
-              .background()
-              .run("a", () -> "x", Reply.of(r -> seen.add("a2 " + r), f -> seen.add("failed")));
-          shard
-              .background()
-              .run(
-                  "b",
-                  () -> "y",
-                  Reply.of(
-                      r -> seen.add("b " + r + " " + shard.isCurrent()), f -> seen.add("failed")));
-        });
+    shard.execute(() -> {
+      shard.background().run("a", () -> opened(gate), Reply.whenDone(f -> seen.add("a1")));
+      shard
+          .background()
+          .run("a", () -> "x", Reply.of(r -> seen.add("a2 " + r), f -> seen.add("failed")));
+      shard
+          .background()
+          .run(
+              "b",
+              () -> "y",
+              Reply.of(r -> seen.add("b " + r + " " + shard.isCurrent()), f -> seen.add("failed")));
+    });
     assertThat(take(1)).containsExactly("b y true");
     gate.countDown();
     assertThat(take(2)).containsExactly("a1", "a2 x");
@@ -76,16 +73,15 @@ class NettyShardTest {
 
   @Test
   void handsAFailureOfBackgroundWorkToItsCompletion() throws InterruptedException {
-    shard.execute(
-        () ->
-            shard
-                .background()
-                .run(
-                    "a",
-                    () -> {
-                      throw new IllegalStateException("broken");
-                    },
-                    Reply.of(r -> seen.add("succeeded"), f -> seen.add(f.toString()))));
+    shard.execute(() ->
+        shard
+            .background()
+            .run(
+                "a",
+                () -> {
+                  throw new IllegalStateException("broken");
+                },
+                Reply.of(r -> seen.add("succeeded"), f -> seen.add(f.toString()))));
     assertThat(take(1)).containsExactly("java.lang.IllegalStateException: broken");
   }
 
@@ -123,10 +119,9 @@ class NettyShardTest {
 
   @Test
   void reportsAnExceptionFromAnEventAndContinues() throws InterruptedException {
-    shard.execute(
-        () -> {
-          throw new IllegalStateException("broken event");
-        });
+    shard.execute(() -> {
+      throw new IllegalStateException("broken event");
+    });
     shard.execute(() -> seen.add("next"));
     assertThat(take(1)).containsExactly("next");
     assertThat(failures)
@@ -163,13 +158,12 @@ class NettyShardTest {
             .bind(address)
             .sync()
             .channel();
-    shard.execute(
-        () -> {
-          seen.add("running");
-          while (!shard.loop().isShuttingDown()) {
-            Thread.onSpinWait();
-          }
-        });
+    shard.execute(() -> {
+      seen.add("running");
+      while (!shard.loop().isShuttingDown()) {
+        Thread.onSpinWait();
+      }
+    });
     assertThat(take(1)).containsExactly("running");
 
     shard.stop();

@@ -44,11 +44,10 @@ class NetworkConfigTest {
     NetworkConfig clients = NetworkConfig.of(BrokerConfig.parse(Map.of()));
 
     assertThat(List.of(clients, clients.forNodeRequests(), NetworkConfig.defaults()))
-        .allSatisfy(
-            config -> {
-              assertThat(config.sendBufferBytes()).isEqualTo(-1);
-              assertThat(config.receiveBufferBytes()).isEqualTo(-1);
-            });
+        .allSatisfy(config -> {
+          assertThat(config.sendBufferBytes()).isEqualTo(-1);
+          assertThat(config.receiveBufferBytes()).isEqualTo(-1);
+        });
   }
 
   @Test

@@ -103,18 +103,17 @@ public final class OutsideFollower implements AutoCloseable {
 
   /** Follows broker {@code leader}, which leads in {@code epoch} and listens on this port. */
   public void follow(int leader, int port, int epoch) throws Exception {
-    var unused =
-        onShard(
-            () -> {
-              ForeignBroker.publish(view, leader, LISTENER, port);
-              List<Integer> itself = List.of(leader);
-              return replica.apply(new CommittedPartition(leader, epoch, epoch, itself, itself), 1);
-            });
+    var _ =
+        onShard(() -> {
+          ForeignBroker.publish(view, leader, LISTENER, port);
+          List<Integer> itself = List.of(leader);
+          return replica.apply(new CommittedPartition(leader, epoch, epoch, itself, itself), 1);
+        });
   }
 
   /** Appends a batch that the leader does not have, as a former leader may have sent. */
   public void appendOwn(ByteBuffer batch) throws Exception {
-    var unused = onShard(() -> log.appendReplicated(batch));
+    var _ = onShard(() -> log.appendReplicated(batch));
   }
 
   public long endOffset() throws Exception {
@@ -143,14 +142,13 @@ public final class OutsideFollower implements AutoCloseable {
   private <T> T onShard(Callable<T> action)
       throws InterruptedException, ExecutionException, TimeoutException {
     CompletableFuture<T> done = new CompletableFuture<>();
-    shard.execute(
-        () -> {
-          try {
-            done.complete(action.call());
-          } catch (Exception e) {
-            done.completeExceptionally(e);
-          }
-        });
+    shard.execute(() -> {
+      try {
+        done.complete(action.call());
+      } catch (Exception e) {
+        done.completeExceptionally(e);
+      }
+    });
     return done.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
@@ -168,15 +166,14 @@ public final class OutsideFollower implements AutoCloseable {
 
   private void stop() throws InterruptedException, ExecutionException, TimeoutException {
     try {
-      boolean unused =
-          onShard(
-              () -> {
-                replication.stop();
-                replica.stop();
-                log.syncs().flushAndWait();
-                log.close(true);
-                return true;
-              });
+      boolean _ =
+          onShard(() -> {
+            replication.stop();
+            replica.stop();
+            log.syncs().flushAndWait();
+            log.close(true);
+            return true;
+          });
     } finally {
       dialer.close();
       network.close();

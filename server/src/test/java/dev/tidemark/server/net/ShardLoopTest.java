@@ -117,22 +117,20 @@ class ShardLoopTest {
     @Test
     void aRequestIsServedBetweenTheSlicesOfALongJob() throws Exception {
       CompletableFuture<Integer> servedAfter = new CompletableFuture<>();
-      onFrames(
-          connection -> {
-            events.add("frame");
-            if (slices > 0) {
-              servedAfter.complete(slices);
-            }
-          });
+      onFrames(connection -> {
+        events.add("frame");
+        if (slices > 0) {
+          servedAfter.complete(slices);
+        }
+      });
       try (Socket socket = connect()) {
         sendEmptyFrame(socket);
         assertThat(events.poll(10, TimeUnit.SECONDS)).isEqualTo("frame");
         shard()
-            .execute(
-                () -> {
-                  sendEmptyFrame(socket);
-                  slice(servedAfter);
-                });
+            .execute(() -> {
+              sendEmptyFrame(socket);
+              slice(servedAfter);
+            });
         // Netty's own loop runs at least 64 events before it polls.
         assertThat(servedAfter.get(10, TimeUnit.SECONDS)).isLessThan(60);
       }
@@ -156,9 +154,8 @@ class ShardLoopTest {
       file.write(ByteBuffer.allocate(length), length);
       file.close();
       var toSend = List.of(kept, replaced).iterator();
-      onFrames(
-          connection ->
-              connection.send(OutboundFrame.of(List.of(new OutboundFrame.Slice(toSend.next())))));
+      onFrames(connection ->
+          connection.send(OutboundFrame.of(List.of(new OutboundFrame.Slice(toSend.next())))));
       try (Socket socket = connect()) {
         sendEmptyFrame(socket);
         assertThat(socket.getInputStream().readNBytes(length)).hasSize(length);

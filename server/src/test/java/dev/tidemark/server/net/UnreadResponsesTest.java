@@ -127,13 +127,12 @@ class UnreadResponsesTest {
           Socket other = connect()) {
         assertThat(echoOf(starved)).hasSize(10);
         shard()
-            .execute(
-                () -> {
-                  noMemory.set(true);
-                  java.util.Objects.requireNonNull(asked.get())
-                      .send(OutboundFrame.of(List.of(new OutboundFrame.Slice(slice))));
-                  noMemory.set(false);
-                });
+            .execute(() -> {
+              noMemory.set(true);
+              java.util.Objects.requireNonNull(asked.get())
+                  .send(OutboundFrame.of(List.of(new OutboundFrame.Slice(slice))));
+              noMemory.set(false);
+            });
         assertThat(starved.getInputStream().read()).isEqualTo(-1);
         assertThat(echoOf(other)).hasSize(10);
       }
@@ -162,19 +161,18 @@ class UnreadResponsesTest {
       byte[] request = new byte[10_000];
       try (Socket socket = connectWithReceiveBuffer(64 * KIB)) {
         CompletableFuture<Void> writing =
-            CompletableFuture.runAsync(
-                () -> {
-                  try {
-                    DataOutputStream out = new DataOutputStream(socket.getOutputStream());
-                    for (int i = 0; i < requests; i++) {
-                      out.writeInt(request.length);
-                      out.write(request);
-                    }
-                    out.flush();
-                  } catch (IOException e) {
-                    throw new java.io.UncheckedIOException(e);
-                  }
-                });
+            CompletableFuture.runAsync(() -> {
+              try {
+                DataOutputStream out = new DataOutputStream(socket.getOutputStream());
+                for (int i = 0; i < requests; i++) {
+                  out.writeInt(request.length);
+                  out.write(request);
+                }
+                out.flush();
+              } catch (IOException e) {
+                throw new java.io.UncheckedIOException(e);
+              }
+            });
         assertThatThrownBy(() -> writing.get(1, TimeUnit.SECONDS))
             .as("the peer is held back")
             .isInstanceOf(java.util.concurrent.TimeoutException.class);

@@ -102,14 +102,13 @@ class DamagedLogTest {
       for (int i = 0; i < MAX_POLLS; i++) {
         assertThat(consumer.poll(Duration.ofMillis(100))).isEmpty();
       }
-      assertThatThrownBy(
-              () ->
-                  admin
-                      .listOffsets(
-                          Map.of(TIDES, OffsetSpec.forTimestamp(1)),
-                          new ListOffsetsOptions().timeoutMs(2_000))
-                      .all()
-                      .get())
+      assertThatThrownBy(() ->
+              admin
+                  .listOffsets(
+                      Map.of(TIDES, OffsetSpec.forTimestamp(1)),
+                      new ListOffsetsOptions().timeoutMs(2_000))
+                  .all()
+                  .get())
           .isInstanceOf(ExecutionException.class);
     }
     assertThat(lines.with("tides-0"))

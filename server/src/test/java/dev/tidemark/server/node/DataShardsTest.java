@@ -61,8 +61,7 @@ class DataShardsTest {
       producer.initTransactions();
       producer.beginTransaction();
       for (int i = 0; i < 100 * PARTITIONS; i++) {
-        var unused =
-            producer.send(new ProducerRecord<>("t", i % PARTITIONS, null, "" + i / PARTITIONS));
+        var _ = producer.send(new ProducerRecord<>("t", i % PARTITIONS, null, "" + i / PARTITIONS));
       }
       producer.commitTransaction();
       assertThat(readAll(100)).containsOnly(IntStream.range(0, 100).mapToObj(i -> "" + i).toList());

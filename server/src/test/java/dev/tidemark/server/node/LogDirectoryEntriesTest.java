@@ -107,10 +107,9 @@ class LogDirectoryEntriesTest {
         new Embedding() {
           @Override
           public Shard dataShard(Shard shard) {
-            shard.execute(
-                () -> {
-                  throw new IllegalStateException("planted");
-                });
+            shard.execute(() -> {
+              throw new IllegalStateException("planted");
+            });
             return shard;
           }
         };

@@ -42,10 +42,9 @@ class LogLinesTest {
           .anyMatch(line -> line.startsWith("Created log for partition orders-0 in "))
           .anyMatch(
               line -> line.matches(".*partition=orders-0,.*Rolled new log segment at offset 2"))
-          .anyMatch(
-              line ->
-                  line.endsWith(
-                      "Incremented log start offset to 1 due to client delete records request"))
+          .anyMatch(line ->
+              line.endsWith(
+                  "Incremented log start offset to 1 due to client delete records request"))
           .anyMatch(line -> line.startsWith("Removed topic with ID "));
       assertThat(lines.written().stream().filter(line -> line.contains("Created topic orders")))
           .as("one line for one change")

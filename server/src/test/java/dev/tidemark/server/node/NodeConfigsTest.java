@@ -134,10 +134,10 @@ class NodeConfigsTest {
     BrokerConfig config =
         BrokerConfig.parse(
             load("""
-                 listeners=PLAINTEXT://host1:9092,CONTROLLER://host1:9093
-                 controller.listener.names=CONTROLLER
-                 tidemark.form=1@host1:9093,2@host2:9093
-                 """)
+            listeners=PLAINTEXT://host1:9092,CONTROLLER://host1:9093
+            controller.listener.names=CONTROLLER
+            tidemark.form=1@host1:9093,2@host2:9093
+            """)
                 .values());
 
     assertThat(config.cluster().join().founders())
@@ -309,11 +309,10 @@ class NodeConfigsTest {
         .hasMessageContaining("KAFKA_CFG_NUM_PARTITIONS");
     assertThatThrownBy(() -> load("", "KAFKA_AUTHORISER_CLASS_NAME=x"))
         .hasMessageContaining("KAFKA_AUTHORISER_CLASS_NAME");
-    assertThatThrownBy(
-            () ->
-                load(
-                    "listeners=SASL_SSL://:1\nconfig.providers=env",
-                    "KAFKA_LISTENER_NAME_SASL_SSL_SSL_KEY_PASSWORD=${env:KEY}"))
+    assertThatThrownBy(() ->
+            load(
+                "listeners=SASL_SSL://:1\nconfig.providers=env",
+                "KAFKA_LISTENER_NAME_SASL_SSL_SSL_KEY_PASSWORD=${env:KEY}"))
         .hasMessageContainingAll("${env:KEY}", "env.class is not set", "SASL_SSL_SSL_KEY_PASSWORD");
     assertThat(load("", "KAFKA_NUM_PARTITION=3").warnings())
         .singleElement()

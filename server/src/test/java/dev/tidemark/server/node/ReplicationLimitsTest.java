@@ -169,10 +169,9 @@ class ReplicationLimitsTest {
     Await.until(
         "a full ISR",
         () ->
-            leader.query(
-                node ->
-                    node.applied().topics().getTopic("t").partitions().values().stream()
-                        .allMatch(partition -> partition.isr.length == 2)));
+            leader.query(node ->
+                node.applied().topics().getTopic("t").partitions().values().stream()
+                    .allMatch(partition -> partition.isr.length == 2)));
   }
 
   private Socket connect(int port) throws IOException {

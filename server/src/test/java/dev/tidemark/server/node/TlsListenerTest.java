@@ -182,11 +182,10 @@ class TlsListenerTest {
             "sent no certificate", configs(null, node()),
             "add the CA that signed it", configs(renewed(), node()),
             "Add a rule or DEFAULT", configs(node(), node()))
-        .forEach(
-            (remedy, client) -> {
-              assertThatThrownBy(() -> ping(node, client)).isInstanceOf(IOException.class);
-              assertThat(log.with(remedy)).as("%s in %s", remedy, log.written()).hasSize(1);
-            });
+        .forEach((remedy, client) -> {
+          assertThatThrownBy(() -> ping(node, client)).isInstanceOf(IOException.class);
+          assertThat(log.with(remedy)).as("%s in %s", remedy, log.written()).hasSize(1);
+        });
 
     assertThat(accepted).containsExactly("SSL alice");
   }

@@ -35,12 +35,8 @@ final class OpenApi {
         document
             .get("paths")
             .propertyStream()
-            .filter(
-                one ->
-                    response
-                        .uri()
-                        .getRawPath()
-                        .matches(one.getKey().replaceAll("\\{\\w+}", "[^/]*")))
+            .filter(one ->
+                response.uri().getRawPath().matches(one.getKey().replaceAll("\\{\\w+}", "[^/]*")))
             .findFirst()
             .orElseThrow()
             .getValue();

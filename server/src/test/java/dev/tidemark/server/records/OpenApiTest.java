@@ -25,20 +25,18 @@ class OpenApiTest {
     parsed
         .getOpenAPI()
         .getPaths()
-        .forEach(
-            (path, item) ->
-                item.readOperationsMap()
-                    .forEach(
-                        (method, operation) ->
-                            documented.add(
-                                method
-                                    + " "
-                                    + path
-                                    + Stream.ofNullable(operation.getParameters())
-                                        .flatMap(List::stream)
-                                        .filter(one -> one.getIn().equals("query"))
-                                        .map(Parameter::getName)
-                                        .toList())));
+        .forEach((path, item) ->
+            item.readOperationsMap()
+                .forEach((method, operation) ->
+                    documented.add(
+                        method
+                            + " "
+                            + path
+                            + Stream.ofNullable(operation.getParameters())
+                                .flatMap(List::stream)
+                                .filter(one -> one.getIn().equals("query"))
+                                .map(Parameter::getName)
+                                .toList())));
     List<String> real =
         new ArrayList<>(List.of("GET /livez[]", "GET /readyz[]", "GET /syncz[]", "GET /metrics[]"));
     for (Route route : new RecordRoutes(null, null, null, null).routes()) {

@@ -77,11 +77,10 @@ class RecordRoutesTest extends HttpCluster {
         () -> Http.get(follower + "?consistency=linearizable").statusCode() == 200);
     BROKERS
         .get(1)
-        .query(
-            node -> {
-              ((PartitionFollower) node.replica("stale", 0)).hold(FetchHold.HELD);
-              return true;
-            });
+        .query(node -> {
+          ((PartitionFollower) node.replica("stale", 0)).hold(FetchHold.HELD);
+          return true;
+        });
     String session =
         "?timeout-ms=100&token=" + post(leader + "?acks=1", "new", 200).get("token").asText();
 
@@ -99,11 +98,10 @@ class RecordRoutesTest extends HttpCluster {
     post(url, "replicated", 200);
     BROKERS
         .get(1)
-        .query(
-            node -> {
-              ((PartitionFollower) node.replica("unknown", 0)).hold(FetchHold.HELD);
-              return true;
-            });
+        .query(node -> {
+          ((PartitionFollower) node.replica("unknown", 0)).hold(FetchHold.HELD);
+          return true;
+        });
 
     HttpResponse<String> response = post(url + "?timeout-ms=100", "appended");
 

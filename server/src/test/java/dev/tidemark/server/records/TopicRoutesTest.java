@@ -181,7 +181,7 @@ class TopicRoutesTest extends HttpCluster {
     CompletableFuture<Boolean> thawed = new CompletableFuture<>();
     ExecutorService threads = Executors.newCachedThreadPool();
     try {
-      var unused =
+      var _ =
           threads.submit(
               () -> BROKERS.get(2).query(node -> frozen.complete(true) && thawed.join()));
       frozen.get();

@@ -52,13 +52,7 @@ class S3CredentialsTest {
     String expiry = Instant.now().plus(Duration.ofHours(6)).toString();
     String json =
         "{\"AccessKeyId\":\"%s\",\"SecretAccessKey\":\"s\",\"Token\":\"t\",\"Expiration\":\"%s\"}";
-    String xml =
-        """
-        <AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult><Credentials>
-        <AccessKeyId>web-identity</AccessKeyId><SecretAccessKey>s</SecretAccessKey>
-        <SessionToken>t</SessionToken><Expiration>%s</Expiration></Credentials>
-        </AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>
-        """;
+
     issuer.handler =
         exchange -> {
           String form = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
@@ -69,7 +63,16 @@ class S3CredentialsTest {
                 case "/latest/meta-data/iam/security-credentials/" -> "role";
                 case "/latest/meta-data/iam/security-credentials/role" ->
                     json.formatted("instance", expiry);
-                default -> form.contains("WebIdentityToken=the-jwt") ? xml.formatted(expiry) : "";
+                default ->
+                    form.contains("WebIdentityToken=the-jwt")
+                        ? """
+                        <AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult><Credentials>
+                        <AccessKeyId>web-identity</AccessKeyId><SecretAccessKey>s</SecretAccessKey>
+                        <SessionToken>t</SessionToken><Expiration>%s</Expiration></Credentials>
+                        </AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>
+                        """
+                            .formatted(expiry)
+                        : "";
               };
           MockServer.respond(exchange, body.isEmpty() ? 404 : 200, body);
         };

@@ -75,7 +75,7 @@ public final class TestCertificates {
   private static SelfSigned of(String name, String subject, String... options) {
     return MADE.computeIfAbsent(
         name,
-        unused -> {
+        _ -> {
           try {
             return SelfSigned.create(subject, options);
           } catch (IOException e) {

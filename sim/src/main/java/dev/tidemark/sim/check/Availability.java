@@ -78,14 +78,13 @@ public final class Availability {
                   .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()))
                   .getOrDefault(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, "2"));
       new TreeMap<>(topic.partitions())
-          .forEach(
-              (index, state) -> {
-                TopicPartition partition = new TopicPartition(topic.name(), index);
-                if (!isExcused(partition, state, minIsr, fault)
-                    && !isAvailable(partition, state, minIsr, fault.suspects())) {
-                  unavailable.add(partition + " " + state);
-                }
-              });
+          .forEach((index, state) -> {
+            TopicPartition partition = new TopicPartition(topic.name(), index);
+            if (!isExcused(partition, state, minIsr, fault)
+                && !isAvailable(partition, state, minIsr, fault.suspects())) {
+              unavailable.add(partition + " " + state);
+            }
+          });
     }
     return unavailable;
   }

@@ -55,7 +55,7 @@ final class BatchCursor {
           return true;
         };
     if (endOffset < offset && segment != null && dir.exists(segment)) {
-      boolean unused = readSegment(dir, segment, below);
+      boolean _ = readSegment(dir, segment, below);
     }
     if (endOffset < offset) {
       readMore(dir, below);
@@ -112,7 +112,7 @@ final class BatchCursor {
 
   private boolean crcMatches(LogFile file) throws IOException {
     ByteBuffer batch = ByteBuffer.allocate((int) header.sizeInBytes());
-    int unused = file.read(batch, position);
+    int _ = file.read(batch, position);
     return new BatchHeader().wrap(batch.flip(), 0).crcMatches();
   }
 }

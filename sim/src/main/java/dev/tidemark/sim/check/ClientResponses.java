@@ -101,24 +101,19 @@ public final class ClientResponses implements Consumer<SentFrame> {
       }
       fetch
           .topics()
-          .forEach(
-              topic ->
-                  topic
-                      .partitions()
-                      .forEach(
-                          one ->
-                              recordEndOffset(
-                                  request, topic.topic(), topic.topicId(), one.partition())));
+          .forEach(topic ->
+              topic
+                  .partitions()
+                  .forEach(one ->
+                      recordEndOffset(request, topic.topic(), topic.topicId(), one.partition())));
     } else if (request.data instanceof ListOffsetsRequestData list) {
       list.topics()
-          .forEach(
-              topic ->
-                  topic
-                      .partitions()
-                      .forEach(
-                          one ->
-                              recordEndOffset(
-                                  request, topic.name(), Uuid.ZERO_UUID, one.partitionIndex())));
+          .forEach(topic ->
+              topic
+                  .partitions()
+                  .forEach(one ->
+                      recordEndOffset(
+                          request, topic.name(), Uuid.ZERO_UUID, one.partitionIndex())));
     } else if (request.data instanceof DeleteRecordsRequestData deletion) {
       for (var topic : deletion.topics()) {
         for (var one : topic.partitions()) {
@@ -180,16 +175,14 @@ public final class ClientResponses implements Consumer<SentFrame> {
                 one -> one.topicId().equals(topic.topicId()) && one.topic().equals(topic.topic()))
             .flatMap(one -> one.partitions().stream())
             .filter(one -> one.partition() == data.partitionIndex())
-            .forEach(
-                requested ->
-                    withRules(
-                        exchange,
-                        topic.topic(),
-                        topic.topicId(),
-                        requested.partition(),
-                        rules ->
-                            rules.fetch(
-                                requested.fetchOffset(), request.isolationLevel() == 1, data)));
+            .forEach(requested ->
+                withRules(
+                    exchange,
+                    topic.topic(),
+                    topic.topicId(),
+                    requested.partition(),
+                    rules ->
+                        rules.fetch(requested.fetchOffset(), request.isolationLevel() == 1, data)));
       }
     }
   }
@@ -201,17 +194,15 @@ public final class ClientResponses implements Consumer<SentFrame> {
         request.topicData().find(topic.name(), topic.topicId()).partitionData().stream()
             .filter(sent -> sent.index() == result.index() && result.errorCode() == 0)
             .filter(sent -> !isInEarlierIncarnation(exchange, topic, sent, result.baseOffset()))
-            .forEach(
-                sent ->
-                    withRules(
-                        exchange,
-                        topic.name(),
-                        topic.topicId(),
-                        sent.index(),
-                        rules ->
-                            rules.acknowledged(
-                                ((MemoryRecords) sent.records()).firstBatch(),
-                                result.baseOffset())));
+            .forEach(sent ->
+                withRules(
+                    exchange,
+                    topic.name(),
+                    topic.topicId(),
+                    sent.index(),
+                    rules ->
+                        rules.acknowledged(
+                            ((MemoryRecords) sent.records()).firstBatch(), result.baseOffset())));
       }
     }
   }
@@ -227,11 +218,10 @@ public final class ClientResponses implements Consumer<SentFrame> {
       long baseOffset) {
     CommittedLog current = models.current(topic.name(), topic.topicId(), sent.index());
     return exchange.request.endOffsets.keySet().stream()
-        .filter(
-            model ->
-                !model.equals(current)
-                    && model.id().topic().equals(topic.name())
-                    && model.id().partition() == sent.index())
+        .filter(model ->
+            !model.equals(current)
+                && model.id().topic().equals(topic.name())
+                && model.id().partition() == sent.index())
         .anyMatch(model -> model.hasAt(baseOffset, ((MemoryRecords) sent.records()).firstBatch()));
   }
 
@@ -243,14 +233,13 @@ public final class ClientResponses implements Consumer<SentFrame> {
             .filter(one -> one.name().equals(topic.name()) && result.errorCode() == 0)
             .flatMap(one -> one.partitions().stream())
             .filter(one -> one.partitionIndex() == result.partitionIndex())
-            .forEach(
-                requested ->
-                    withRules(
-                        exchange,
-                        topic.name(),
-                        Uuid.ZERO_UUID,
-                        requested.partitionIndex(),
-                        rules -> checkOffset(rules, request, requested.timestamp(), result)));
+            .forEach(requested ->
+                withRules(
+                    exchange,
+                    topic.name(),
+                    Uuid.ZERO_UUID,
+                    requested.partitionIndex(),
+                    rules -> checkOffset(rules, request, requested.timestamp(), result)));
       }
     }
   }

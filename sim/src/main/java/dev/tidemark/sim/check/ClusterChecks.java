@@ -178,10 +178,8 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
       Integer epoch = closedAtEpochs.remove(id);
       return epoch != null
           && states(id).stream()
-              .anyMatch(
-                  state ->
-                      state.partitionEpoch >= epoch
-                          && !Replicas.contains(state.replicas, node.id()));
+              .anyMatch(state ->
+                  state.partitionEpoch >= epoch && !Replicas.contains(state.replicas, node.id()));
     }
 
     /**
@@ -383,12 +381,11 @@ public final class ClusterChecks implements NodeObserver, CommittedState {
     Map<Integer, NodeInsight> running = new HashMap<>();
     nodes.forEach(
         (id, tracker) -> running.put(id, suspects.contains(id) ? null : tracker.node.insight()));
-    metadata.setHealthy(
-        id ->
-            running.get(id) != null
-                && !mayBeFenced.contains(id)
-                && !Objects.requireNonNull(nodes.get(id)).node.isShuttingDown()
-                && running.get(id).equals(Objects.requireNonNull(nodes.get(id)).node.insight()));
+    metadata.setHealthy(id ->
+        running.get(id) != null
+            && !mayBeFenced.contains(id)
+            && !Objects.requireNonNull(nodes.get(id)).node.isShuttingDown()
+            && running.get(id).equals(Objects.requireNonNull(nodes.get(id)).node.insight()));
   }
 
   @Override

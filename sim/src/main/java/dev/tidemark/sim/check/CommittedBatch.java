@@ -43,11 +43,9 @@ final class CommittedBatch {
     boolean hasAppendTime = batch.timestampType() == TimestampType.LOG_APPEND_TIME;
     return records().size() == sent.size()
         && IntStream.range(0, sent.size())
-            .allMatch(
-                i ->
-                    sent.get(i).hasContentOf(records().get(i))
-                        && (hasAppendTime
-                            || sent.get(i).timestamp() == records().get(i).timestamp()));
+            .allMatch(i ->
+                sent.get(i).hasContentOf(records().get(i))
+                    && (hasAppendTime || sent.get(i).timestamp() == records().get(i).timestamp()));
   }
 
   /** Whether {@code other} is this batch, perhaps with fewer records. */

@@ -301,11 +301,10 @@ final class CommittedLog {
    */
   boolean hasUndecidedBelow(long offset) {
     return spans.stream()
-        .anyMatch(
-            span ->
-                span.commits == null
-                    && span.firstOffset < offset
-                    && span.firstOffset >= deletableOffset);
+        .anyMatch(span ->
+            span.commits == null
+                && span.firstOffset < offset
+                && span.firstOffset >= deletableOffset);
   }
 
   boolean isCompacted() {

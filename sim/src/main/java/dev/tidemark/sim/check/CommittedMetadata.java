@@ -193,11 +193,10 @@ final class CommittedMetadata {
    * Describes the partitions that have no leader, are under-replicated, or are being reassigned.
    */
   List<String> notInSync() {
-    return describe(
-        one ->
-            one.leader < 0
-                || one.isr.length != one.replicas.length
-                || one.addingReplicas.length + one.removingReplicas.length > 0);
+    return describe(one ->
+        one.leader < 0
+            || one.isr.length != one.replicas.length
+            || one.addingReplicas.length + one.removingReplicas.length > 0);
   }
 
   /** Describes the partitions with a replica that a failed log directory keeps from elections. */
@@ -216,12 +215,11 @@ final class CommittedMetadata {
     for (TopicImage topic : newest.topics().topicsByName().values()) {
       topic
           .partitions()
-          .forEach(
-              (index, one) -> {
-                if (which.test(one)) {
-                  found.add(topic.name() + "-" + index + " " + one);
-                }
-              });
+          .forEach((index, one) -> {
+            if (which.test(one)) {
+              found.add(topic.name() + "-" + index + " " + one);
+            }
+          });
     }
     return found;
   }

@@ -97,9 +97,8 @@ public final class CutHistory {
             .sum();
     for (List<CutRange> cut : cuts) {
       RestoredTransactions restored = new RestoredTransactions(violations);
-      cut.forEach(
-          range ->
-              restored.add(requireNonNull(models.apply(range.id())).committed, range.endOffset()));
+      cut.forEach(range ->
+          restored.add(requireNonNull(models.apply(range.id())).committed, range.endOffset()));
       if (restored.partitions() == needed) {
         restored.verify();
       }

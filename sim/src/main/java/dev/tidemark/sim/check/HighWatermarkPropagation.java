@@ -86,10 +86,8 @@ public final class HighWatermarkPropagation implements Consumer<SentFrame> {
     FetchResponseData response = (FetchResponseData) frame.parseResponse(fetch.header);
     for (var topic : response.responses()) {
       for (var partition : topic.partitions()) {
-        fetch.behind.removeIf(
-            id ->
-                id.topicId().equals(topic.topicId())
-                    && id.partition() == partition.partitionIndex());
+        fetch.behind.removeIf(id ->
+            id.topicId().equals(topic.topicId()) && id.partition() == partition.partitionIndex());
       }
     }
     if (response.errorCode() == Errors.NONE.code() && !fetch.behind.isEmpty()) {

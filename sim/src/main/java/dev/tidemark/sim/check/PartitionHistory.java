@@ -232,31 +232,29 @@ public final class PartitionHistory {
       }
       next = record.offset() + 1;
     }
-    leaderOnlyAcks.forEach(
-        (key, appended) -> {
-          long offset = appended.offset;
-          if (offset >= startOffset
-              && !key.equals(stored.get(offset))
-              && !lost.accountsFor(appended.broker, appended.leaderEpoch, offset)) {
-            violation(
-                "offset %d was acknowledged as %s and is missing, but no lost tail lists it (broker %d, epoch %d)"
-                    .formatted(offset, key, appended.broker, appended.leaderEpoch));
-          }
-        });
+    leaderOnlyAcks.forEach((key, appended) -> {
+      long offset = appended.offset;
+      if (offset >= startOffset
+          && !key.equals(stored.get(offset))
+          && !lost.accountsFor(appended.broker, appended.leaderEpoch, offset)) {
+        violation(
+            "offset %d was acknowledged as %s and is missing, but no lost tail lists it (broker %d, epoch %d)"
+                .formatted(offset, key, appended.broker, appended.leaderEpoch));
+      }
+    });
     return verify(records);
   }
 
   private void requireStored(String how, Map<Long, String> observed, Map<Long, String> stored) {
-    observed.forEach(
-        (offset, key) -> {
-          String actual = stored.get(offset);
-          if (offset >= startOffset && !key.equals(actual)) {
-            anomaly(
-                actual == null ? Anomaly.LOST_WRITE : Anomaly.INCONSISTENT_OFFSETS,
-                "offset %d was %s as %s, and the replicas have %s"
-                    .formatted(offset, how, key, actual == null ? "nothing there" : actual));
-          }
-        });
+    observed.forEach((offset, key) -> {
+      String actual = stored.get(offset);
+      if (offset >= startOffset && !key.equals(actual)) {
+        anomaly(
+            actual == null ? Anomaly.LOST_WRITE : Anomaly.INCONSISTENT_OFFSETS,
+            "offset %d was %s as %s, and the replicas have %s"
+                .formatted(offset, how, key, actual == null ? "nothing there" : actual));
+      }
+    });
   }
 
   private static String writerOf(String key) {

@@ -57,19 +57,18 @@ final class RecoveredLogs {
 
   /** Called when a machine loses power, even if its process had ended or not opened its logs. */
   void onPowerLoss(int nodeId) {
-    ended.replaceAll(
-        (replicaId, before) ->
-            replicaId.nodeId == nodeId
-                ? new LogBeforeCrash(
-                    before.batches,
-                    before.startOffset,
-                    before.syncedEndOffset,
-                    before.safeEndOffset,
-                    before.truncatedFrom,
-                    before.leaderEpoch,
-                    before.wasUnreadable,
-                    true)
-                : before);
+    ended.replaceAll((replicaId, before) ->
+        replicaId.nodeId == nodeId
+            ? new LogBeforeCrash(
+                before.batches,
+                before.startOffset,
+                before.syncedEndOffset,
+                before.safeEndOffset,
+                before.truncatedFrom,
+                before.leaderEpoch,
+                before.wasUnreadable,
+                true)
+            : before);
   }
 
   /** Called for each log that is open when the process ends. */

@@ -71,7 +71,7 @@ final class ReplicaContents {
         start,
         highWatermark,
         batch -> {
-          CommittedBatch unused = sequence.accept(batch);
+          CommittedBatch _ = sequence.accept(batch);
           // This holds for compacted segments too, because the cleaner syncs its output before it
           // replaces any segment.
           if (log.config().syncBeforeAck()
@@ -119,26 +119,23 @@ final class ReplicaContents {
             });
     sequence.skipTo(highWatermark);
     checkEpochStarts(sequence, highWatermark);
-    lastByKey.forEach(
-        (key, last) -> {
-          DecodedRecord newest = model.newest(key);
-          if (newest != null
-              && newest.value() == null
-              && newest.offset() < highWatermark
-              && last.value() != null) {
-            sequence.add(
-                Invariant.LIVE_KEYS,
-                "has %s at offset %d without its tombstone at %d"
-                    .formatted(last.keyText(), last.offset(), newest.offset()));
-          }
-        });
+    lastByKey.forEach((key, last) -> {
+      DecodedRecord newest = model.newest(key);
+      if (newest != null
+          && newest.value() == null
+          && newest.offset() < highWatermark
+          && last.value() != null) {
+        sequence.add(
+            Invariant.LIVE_KEYS,
+            "has %s at offset %d without its tombstone at %d"
+                .formatted(last.keyText(), last.offset(), newest.offset()));
+      }
+    });
     firstOffsets.keySet().removeIf(span -> span.markerOffset >= highWatermark);
     firstOffsets.keySet().stream()
         .filter(span -> !withMarker.contains(span))
-        .forEach(
-            span ->
-                sequence.add(
-                    Invariant.TORN_TRANSACTION, "has %s without its marker".formatted(span)));
+        .forEach(span ->
+            sequence.add(Invariant.TORN_TRANSACTION, "has %s without its marker".formatted(span)));
     // Until the renames have run, the files are those from before a compaction, unlike the index.
     if (!firstOffsets.isEmpty() && !log.files().hasPendingRenames()) {
       checkAbortedIndex(sequence, firstOffsets, highWatermark);
@@ -199,20 +196,19 @@ final class ReplicaContents {
     } catch (IOException e) {
       return; // a Fetch would fail on this disk too
     }
-    firstOffsets.forEach(
-        (span, firstOffset) -> {
-          AbortedTxn entry = byMarker.get(span.markerOffset);
-          boolean isListed =
-              entry != null
-                  && entry.producerId() == span.producerId
-                  && entry.firstOffset() <= Math.max(firstOffset, log.logStartOffset());
-          if (span.isAborted() ? !isListed : entry != null) {
-            sequence.add(
-                Invariant.ABORTED_LIST,
-                "has the index entry %s for %s, which %s"
-                    .formatted(entry, span, span.isAborted() ? "aborted" : "committed"));
-          }
-        });
+    firstOffsets.forEach((span, firstOffset) -> {
+      AbortedTxn entry = byMarker.get(span.markerOffset);
+      boolean isListed =
+          entry != null
+              && entry.producerId() == span.producerId
+              && entry.firstOffset() <= Math.max(firstOffset, log.logStartOffset());
+      if (span.isAborted() ? !isListed : entry != null) {
+        sequence.add(
+            Invariant.ABORTED_LIST,
+            "has the index entry %s for %s, which %s"
+                .formatted(entry, span, span.isAborted() ? "aborted" : "committed"));
+      }
+    });
   }
 
   /**
@@ -318,14 +314,12 @@ final class ReplicaContents {
     Predicate<DecodedRecord> isExpired =
         record -> config.retentionMs() >= 0 && nowMs - record.timestamp() > config.retentionMs();
     return model.between(start, end).stream()
-        .allMatch(
-            one ->
-                one.records().stream()
-                    .allMatch(
-                        record ->
-                            record.offset() < start
-                                || record.offset() >= end
-                                || model.isRemovable(one, record)
-                                || (config.delete() && (isFull || isExpired.test(record)))));
+        .allMatch(one ->
+            one.records().stream()
+                .allMatch(record ->
+                    record.offset() < start
+                        || record.offset() >= end
+                        || model.isRemovable(one, record)
+                        || (config.delete() && (isFull || isExpired.test(record)))));
   }
 }

@@ -7,6 +7,7 @@ import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.sim.SimulatedCluster;
 import dev.tidemark.virtual.SimShard;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,20 +44,16 @@ public final class ReplicaHealth {
       return roles.stream()
           .filter(PartitionLeader.class::isInstance)
           .map(PartitionLeader.class::cast)
-          .map(
-              role ->
-                  "ISR %s, high watermark %d, log end %d, followers %s"
-                      .formatted(
-                          role.inSyncReplicas(),
-                          role.highWatermark(),
-                          role.log().logEndOffset(),
-                          role.followerProofs().stream()
-                              .map(
-                                  one ->
-                                      one.brokerId()
-                                          + " at "
-                                          + role.followerEndOffset(one.brokerId()))
-                              .toList()))
+          .map(role ->
+              "ISR %s, high watermark %d, log end %d, followers %s"
+                  .formatted(
+                      role.inSyncReplicas(),
+                      role.highWatermark(),
+                      role.log().logEndOffset(),
+                      role.followerProofs().stream()
+                          .map(one ->
+                              one.brokerId() + " at " + role.followerEndOffset(one.brokerId()))
+                          .toList()))
           .findFirst()
           .orElseThrow();
     }
@@ -96,7 +93,7 @@ public final class ReplicaHealth {
       }
       all.add(one);
     }
-    return all;
+    return Collections.unmodifiableList(all);
   }
 
   /** Whether another partition of the same topic is unhealthy. */

@@ -41,12 +41,10 @@ public final class ReplicaSurvey {
   /** Whether a replica has compacted away the marker of the transaction that has this offset. */
   public boolean hasPurgedMarker(String topic, int partition, long offset) {
     return replicas(topic, partition)
-        .anyMatch(
-            one ->
-                one.model.committed.between(offset, offset + 1).stream()
-                    .anyMatch(
-                        batch ->
-                            batch.span != null && one.contents.lacksExpiredMarker(batch.span)));
+        .anyMatch(one ->
+            one.model.committed.between(offset, offset + 1).stream()
+                .anyMatch(
+                    batch -> batch.span != null && one.contents.lacksExpiredMarker(batch.span)));
   }
 
   /** Partitions with too few in-sync or eligible replicas, in which two logs have diverged. */
@@ -139,25 +137,19 @@ public final class ReplicaSurvey {
             replicas(Topic.GROUP_METADATA_TOPIC_NAME, 0))
         .filter(
             one -> one.log.lastStableOffset(one.replica.highWatermark()) < one.log.logEndOffset())
-        .map(
-            one ->
-                one.log.id()
-                    + " from offset "
-                    + one.log.lastStableOffset(one.replica.highWatermark()))
+        .map(one ->
+            one.log.id() + " from offset " + one.log.lastStableOffset(one.replica.highWatermark()))
         .toList();
   }
 
   /** The replicas that have no vote on a part of their log, because they copied it. */
   public List<String> unconfirmedCopies() {
     return all.get()
-        .filter(
-            one -> {
-              PartitionReplica role = one.replica.role();
-              // An empty log has nothing to vote on, and is compared only once it has a record.
-              return role != null
-                  && role.marks().copied().endOffset() > 0
-                  && one.log.sizeInBytes() > 0;
-            })
+        .filter(one -> {
+          PartitionReplica role = one.replica.role();
+          // An empty log has nothing to vote on, and is compared only once it has a record.
+          return role != null && role.marks().copied().endOffset() > 0 && one.log.sizeInBytes() > 0;
+        })
         .map(one -> one.log.id() + " on node " + one.nodeId)
         .toList();
   }
@@ -170,11 +162,10 @@ public final class ReplicaSurvey {
         .filter(one -> one.log.manifest().loaded().copied().endOffset() > one.log.logStartOffset())
         .flatMap(copy -> replicas(copy.log.id().topic(), copy.log.id().partition()))
         .map(one -> one.log)
-        .anyMatch(
-            log ->
-                log.config().compact()
-                    && log.config().minCompactionLagMs() > 0
-                    && !log.manifest().loaded().compaction().isApplied(log.logStartOffset()));
+        .anyMatch(log ->
+            log.config().compact()
+                && log.config().minCompactionLagMs() > 0
+                && !log.manifest().loaded().compaction().isApplied(log.logStartOffset()));
   }
 
   /** The partitions that have an open replica. */
@@ -229,12 +220,11 @@ public final class ReplicaSurvey {
       PartitionLog log, Set<Long> producerIds, boolean hasSequences) {
     return log.producers().entries().stream()
         .filter(one -> producerIds.contains(one.producerId()))
-        .map(
-            one ->
-                one.producerId()
-                    + "/"
-                    + one.epoch()
-                    + (hasSequences ? " to " + one.lastSequence() : ""))
+        .map(one ->
+            one.producerId()
+                + "/"
+                + one.epoch()
+                + (hasSequences ? " to " + one.lastSequence() : ""))
         .sorted()
         .toList();
   }

@@ -184,22 +184,20 @@ final class ReplicaTracker {
     boolean isRepair = differed && model.committed.isCompacted();
     boolean isListed =
         listed.stream()
-            .anyMatch(
-                one ->
-                    one.endOffset() == endOffset
-                        && (isRepair
-                            ? one.startOffset() >= newEndOffset && one.records() <= records
-                            : one.startOffset() == newEndOffset && one.records() == records));
+            .anyMatch(one ->
+                one.endOffset() == endOffset
+                    && (isRepair
+                        ? one.startOffset() >= newEndOffset && one.records() <= records
+                        : one.startOffset() == newEndOffset && one.records() == records));
     // A mirror's replica may copy a lost record again from a leader that has yet to truncate it.
     isListed |=
         model.mirror != null
             && listed.stream()
-                .anyMatch(
-                    one ->
-                        one.startOffset() <= newEndOffset
-                            && endOffset <= one.endOffset()
-                            && one.firstEpoch() <= latestEpoch
-                            && latestEpoch <= one.lastEpoch());
+                .anyMatch(one ->
+                    one.startOffset() <= newEndOffset
+                        && endOffset <= one.endOffset()
+                        && one.firstEpoch() <= latestEpoch
+                        && latestEpoch <= one.lastEpoch());
     if (!isListed && records > 0 && log.failure() == null) {
       checks.violation(
           Invariant.LOST_TAIL_EXACT,

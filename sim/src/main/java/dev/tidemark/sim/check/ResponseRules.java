@@ -55,7 +55,7 @@ record ResponseRules(
           "ends at %d, but %d was committed %d ms before the request"
               .formatted(highWatermark, fresh, maxStalenessMs));
     }
-    long unused = checkRecords(offset, isReadCommitted, data);
+    long _ = checkRecords(offset, isReadCommitted, data);
   }
 
   /**
@@ -209,14 +209,12 @@ record ResponseRules(
     long start = model.deletableOffset();
     return model.between(start, endOffset).stream()
         .filter(one -> one.batch.maxTimestamp() >= timestamp && !one.batch.isControlBatch())
-        .anyMatch(
-            one ->
-                one.records().stream()
-                    .anyMatch(
-                        record ->
-                            record.offset() >= start
-                                && record.offset() < endOffset
-                                && record.timestamp() >= timestamp
-                                && !model.isRemovable(one, record)));
+        .anyMatch(one ->
+            one.records().stream()
+                .anyMatch(record ->
+                    record.offset() >= start
+                        && record.offset() < endOffset
+                        && record.timestamp() >= timestamp
+                        && !model.isRemovable(one, record)));
   }
 }

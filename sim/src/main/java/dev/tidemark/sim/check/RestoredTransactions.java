@@ -71,27 +71,25 @@ final class RestoredTransactions {
     Map<String, Boolean> isRestored = new HashMap<>();
     Set<String> consumed = new TreeSet<>();
     Set<String> outputs = new TreeSet<>();
-    ledger.forEach(
-        (log, endOffset) -> {
-          for (TransactionSpan span : log.spans()) {
-            for (DecodedRecord record : span.records) {
-              boolean isIn = record.offset() < endOffset && isCommitted(log, span, endOffset);
-              if (isIn != isRestored.computeIfAbsent(record.valueText(), any -> isIn)
-                  || (isIn && span.isAborted())) {
-                violations.add(
-                    Invariant.ONE_INSTANT, "a cut splits or revives " + record.valueText());
-              }
-              if (isIn && record.keyText().startsWith(OUTPUT)) {
-                outputs.add(record.keyText());
-              } else if (!span.isAborted()
-                  && log.id().partition() == INPUT_PARTITION
-                  && record.keyText().startsWith(INPUT)
-                  && record.offset() < position) {
-                consumed.add(OUTPUT + record.keyText());
-              }
-            }
+    ledger.forEach((log, endOffset) -> {
+      for (TransactionSpan span : log.spans()) {
+        for (DecodedRecord record : span.records) {
+          boolean isIn = record.offset() < endOffset && isCommitted(log, span, endOffset);
+          if (isIn != isRestored.computeIfAbsent(record.valueText(), any -> isIn)
+              || (isIn && span.isAborted())) {
+            violations.add(Invariant.ONE_INSTANT, "a cut splits or revives " + record.valueText());
           }
-        });
+          if (isIn && record.keyText().startsWith(OUTPUT)) {
+            outputs.add(record.keyText());
+          } else if (!span.isAborted()
+              && log.id().partition() == INPUT_PARTITION
+              && record.keyText().startsWith(INPUT)
+              && record.offset() < position) {
+            consumed.add(OUTPUT + record.keyText());
+          }
+        }
+      }
+    });
     if (!consumed.equals(outputs)) {
       violations.add(
           Invariant.ONE_INSTANT,
@@ -112,12 +110,11 @@ final class RestoredTransactions {
 
   private long position() {
     return offsets.entrySet().stream()
-        .flatMap(
-            one ->
-                one
-                    .getValue()
-                    .offsets(producersIn(Topic.GROUP_METADATA_TOPIC_NAME, one.getKey()))
-                    .stream())
+        .flatMap(one ->
+            one
+                .getValue()
+                .offsets(producersIn(Topic.GROUP_METADATA_TOPIC_NAME, one.getKey()))
+                .stream())
         .filter(commit -> commit.key().group().startsWith(TransactionHistory.COPYING_GROUP))
         .mapToLong(commit -> commit.offset())
         .findAny()

@@ -22,22 +22,20 @@ public final class TaskHistory {
 
   /** Reports all tasks that a member runs from now on. */
   public void onRunning(String member, Set<Integer> tasks) {
-    owners.forEach(
-        (task, members) -> {
-          if (!tasks.contains(task)) {
-            members.remove(member);
-          }
-        });
+    owners.forEach((task, members) -> {
+      if (!tasks.contains(task)) {
+        members.remove(member);
+      }
+    });
     for (int task : tasks) {
       Set<String> members = owners.computeIfAbsent(task, id -> new TreeSet<>());
       if (members.add(member)) {
         members.stream()
             .filter(other -> !other.equals(member))
-            .forEach(
-                other ->
-                    suspicions.add(
-                        other,
-                        "task %d went to %s while %s still ran it".formatted(task, member, other)));
+            .forEach(other ->
+                suspicions.add(
+                    other,
+                    "task %d went to %s while %s still ran it".formatted(task, member, other)));
       }
     }
   }

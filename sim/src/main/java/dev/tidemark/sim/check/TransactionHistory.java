@@ -206,9 +206,8 @@ public final class TransactionHistory {
   private Stream<DecodedRecord> committed(int partition, String keyPrefix) {
     return requireNonNull(logs.get(partition)).spans().stream()
         .flatMap(span -> span.records.stream())
-        .filter(
-            record ->
-                record.keyText().startsWith(keyPrefix) && find(record.valueText()).isCommitted())
+        .filter(record ->
+            record.keyText().startsWith(keyPrefix) && find(record.valueText()).isCommitted())
         .sorted(Comparator.comparingLong(DecodedRecord::offset));
   }
 

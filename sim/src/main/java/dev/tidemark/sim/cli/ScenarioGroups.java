@@ -2,6 +2,7 @@ package dev.tidemark.sim.cli;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 
 /** The shipped scenarios by subject, in learning order. */
@@ -143,6 +144,6 @@ final class ScenarioGroups {
     if (!others.isEmpty()) {
       groups.add(new Group("Other", others));
     }
-    return groups;
+    return Collections.unmodifiableList(groups);
   }
 }

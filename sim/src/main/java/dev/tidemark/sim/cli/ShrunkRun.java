@@ -82,7 +82,7 @@ record ShrunkRun(Simulation.Plan plan, Simulation.Outcome outcome) {
         for (int from = 0; from < remaining.size(); from += size) {
           Set<Integer> without = new TreeSet<>(best.plan.without());
           without.addAll(remaining.subList(from, Math.min(remaining.size(), from + size)));
-          boolean unused = tryPlan(best.plan.seconds(), without);
+          boolean _ = tryPlan(best.plan.seconds(), without);
         }
         remaining = remainingFaults();
       }

@@ -47,7 +47,7 @@ final class AdminOperations {
     SimulatedCluster cluster = context.cluster;
     List<ClusterNode> nodes = cluster.brokers();
     int brokerId = nodes.get(context.randomness.nextInt(nodes.size())).id();
-    var unused = cluster.send(brokerId, ClusterNode.PORT, api, version, request);
+    var _ = cluster.send(brokerId, ClusterNode.PORT, api, version, request);
   }
 
   void unregister(ClusterNode broker) {
@@ -124,7 +124,7 @@ final class AdminOperations {
     List<Directory> targets = node.logDirectories();
     String target = targets.get(context.randomness.nextInt(targets.size())).path();
     var request = AdminRequests.moveReplica(id.topic(), id.partition(), target);
-    var unused =
+    var _ =
         context.cluster.send(
             node.id(), ClusterNode.PORT, ApiKeys.ALTER_REPLICA_LOG_DIRS, 2, request);
   }
@@ -143,7 +143,7 @@ final class AdminOperations {
                 .toList());
     while (replicas.size() > REPLICAS
         || (replicas.size() > MIN_REPLICAS && context.randomness.chance(40))) {
-      replicas.remove(0);
+      replicas.removeFirst();
     }
     return replicas;
   }

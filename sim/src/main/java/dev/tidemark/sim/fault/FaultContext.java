@@ -41,8 +41,7 @@ final class FaultContext {
   }
 
   void after(long delayMs, String description, Runnable work) {
-    Scheduler.Event unused =
-        cluster.scheduler.after(delayMs * NS_PER_MS, "faults", description, work);
+    Scheduler.Event _ = cluster.scheduler.after(delayMs * NS_PER_MS, "faults", description, work);
   }
 
   /** Polls until a condition holds or {@code limitMs} has passed, and then runs {@code then}. */
@@ -56,7 +55,7 @@ final class FaultContext {
 
   /** Replays an earlier request to a node, and ignores the response. */
   void replay(ReceivedRequest old, ClusterNode to, int port) {
-    var unused =
+    var _ =
         cluster.send(
             to.id(), port, old.header().apiKey(), old.header().apiVersion(), old.body().data());
   }
@@ -75,12 +74,11 @@ final class FaultContext {
 
   /** Starts following the heartbeats, for {@link #isController}. */
   void watchController() {
-    cluster.tap(
-        frame -> {
-          if (frame.isRequest(ApiKeys.BROKER_HEARTBEAT)) {
-            controllerHost = frame.to();
-          }
-        });
+    cluster.tap(frame -> {
+      if (frame.isRequest(ApiKeys.BROKER_HEARTBEAT)) {
+        controllerHost = frame.to();
+      }
+    });
   }
 
   /** Whether the last heartbeat went to this node, which makes it the likely active controller. */

@@ -57,13 +57,11 @@ public final class FaultMix {
     for (FaultKind.Lane lane : FaultKind.Lane.values()) {
       Map<FaultKind, FaultShape> drawn = new EnumMap<>(FaultKind.class);
       boolean isIdle = emphasis.silences(lane, randomness.fork("idle " + lane.name()));
-      shapes.forEach(
-          (kind, shape) -> {
-            if (kind.lane() == lane && !(isIdle && shape.equals(FaultShape.ANY))) {
-              drawn.put(
-                  kind, emphasis.shapeOf(kind, shape.draw(kind, randomness.fork(kind.name()))));
-            }
-          });
+      shapes.forEach((kind, shape) -> {
+        if (kind.lane() == lane && !(isIdle && shape.equals(FaultShape.ANY))) {
+          drawn.put(kind, emphasis.shapeOf(kind, shape.draw(kind, randomness.fork(kind.name()))));
+        }
+      });
       FaultContext context =
           new FaultContext(cluster, randomness.fork(lane.name()), topic, partitions);
 

@@ -43,11 +43,10 @@ final class HandoverChurn {
       node.kill();
       repairs.add(node::start);
     }
-    later(
-        () -> {
-          admin.reassign(partition);
-          later(() -> context.when(this::hasCaughtUp, CATCH_UP_LIMIT_MS, this::elect));
-        });
+    later(() -> {
+      admin.reassign(partition);
+      later(() -> context.when(this::hasCaughtUp, CATCH_UP_LIMIT_MS, this::elect));
+    });
   }
 
   private void later(Runnable next) {

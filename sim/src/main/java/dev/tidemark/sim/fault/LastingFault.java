@@ -143,10 +143,9 @@ public record LastingFault(
             Integer.parseInt(configs.getOrDefault(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, "2")),
             Integer.parseInt(configs.getOrDefault(CommitConfig.SLACK, "0")) + 1);
     return image.topics().getTopic(context.topic).partitions().values().stream()
-        .allMatch(
-            state ->
-                rest.stream().filter(one -> Replicas.contains(state.replicas, one.id())).count()
-                    >= needed);
+        .allMatch(state ->
+            rest.stream().filter(one -> Replicas.contains(state.replicas, one.id())).count()
+                >= needed);
   }
 
   /**

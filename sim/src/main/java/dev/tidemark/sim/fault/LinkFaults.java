@@ -133,17 +133,16 @@ final class LinkFaults {
    */
   void recordFirstFetches() {
     if (context.cluster.randomness("old fetches").chance(PERCENT_OLD_FETCHES)) {
-      context.cluster.tap(
-          frame -> {
-            if (frame.isRequest(ApiKeys.FETCH)
-                && frame.listenerName().equals("PLAINTEXT")
-                && ReceivedRequest.parse(frame.payload()).body().data()
-                    instanceof FetchRequestData fetch
-                && fetch.replicaState().replicaId() >= 0
-                && fetch.sessionEpoch() == 0) {
-              firstFetches.add(frame);
-            }
-          });
+      context.cluster.tap(frame -> {
+        if (frame.isRequest(ApiKeys.FETCH)
+            && frame.listenerName().equals("PLAINTEXT")
+            && ReceivedRequest.parse(frame.payload()).body().data()
+                instanceof FetchRequestData fetch
+            && fetch.replicaState().replicaId() >= 0
+            && fetch.sessionEpoch() == 0) {
+          firstFetches.add(frame);
+        }
+      });
     }
   }
 

@@ -102,7 +102,7 @@ final class MetadataFaults {
     if (!past.isEmpty()) {
       PartitionRegistration old = recentOf(past);
       TopicLink link = requireNonNull(replica.role()).link();
-      var unused =
+      var _ =
           replica.apply(
               new CommittedPartition(
                   old.leader,
@@ -120,16 +120,15 @@ final class MetadataFaults {
 
   /** Starts recording the requests that brokers send to controllers on other nodes. */
   void recordRequests() {
-    context.cluster.tap(
-        frame -> {
-          if (frame.isRequest(ApiKeys.ALTER_PARTITION)) {
-            onProposal(ReceivedRequest.parse(frame.payload()));
-          } else if (frame.isRequest(ApiKeys.BROKER_REGISTRATION)) {
-            keep(ReceivedRequest.parse(frame.payload()), registrations);
-          } else if (frame.isRequest(ApiKeys.BROKER_HEARTBEAT)) {
-            keep(ReceivedRequest.parse(frame.payload()), heartbeats);
-          }
-        });
+    context.cluster.tap(frame -> {
+      if (frame.isRequest(ApiKeys.ALTER_PARTITION)) {
+        onProposal(ReceivedRequest.parse(frame.payload()));
+      } else if (frame.isRequest(ApiKeys.BROKER_REGISTRATION)) {
+        keep(ReceivedRequest.parse(frame.payload()), registrations);
+      } else if (frame.isRequest(ApiKeys.BROKER_HEARTBEAT)) {
+        keep(ReceivedRequest.parse(frame.payload()), heartbeats);
+      }
+    });
   }
 
   /**

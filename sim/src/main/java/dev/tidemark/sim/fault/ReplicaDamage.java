@@ -59,10 +59,9 @@ final class ReplicaDamage {
     }
     List<LogId> ids = new ArrayList<>();
     insight.forEachReplica(replica -> ids.add(replica.log().id()));
-    ids.removeIf(
-        id ->
-            id.topic().equals(ClusterChecks.UNSAFE_TOPIC)
-                || committed.isr(id.topic(), id.partition()).size() < 2);
+    ids.removeIf(id ->
+        id.topic().equals(ClusterChecks.UNSAFE_TOPIC)
+            || committed.isr(id.topic(), id.partition()).size() < 2);
     if (ids.isEmpty()) {
       return null;
     }

@@ -92,7 +92,7 @@ final class VoterChange {
             null,
             new QuorumAddress(node.host(), ClusterNode.CONTROLLER_PORT),
             true);
-    var unused =
+    var _ =
         sendToControllers(
             ApiKeys.BROKER_REGISTRATION,
             new AdmissionRequest(

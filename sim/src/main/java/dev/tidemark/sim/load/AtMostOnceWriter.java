@@ -89,7 +89,7 @@ public final class AtMostOnceWriter {
       PartitionHistory history = histories.get(partition);
       history.acknowledgedByLeader(leader, offset, key, client.responseSentAtMs());
       if (acks == 1) {
-        long unused = client.requireLeader(leader, history, 0);
+        long _ = client.requireLeader(leader, history, 0);
         // On the unsafe topic, a power outage also loses committed records.
         if (!client.wasSentUnderLease() && !client.topic().equals(ClusterChecks.UNSAFE_TOPIC)) {
           history.acknowledged(offset, key); // it must be as safe as with acks=all

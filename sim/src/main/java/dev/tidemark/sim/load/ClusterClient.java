@@ -121,7 +121,7 @@ final class ClusterClient {
   }
 
   void after(long delayMs, Runnable event) {
-    var unused = shard.timers().schedule(delayMs, event);
+    var _ = shard.timers().schedule(delayMs, event);
   }
 
   /** The leader of a partition; null if unknown. */

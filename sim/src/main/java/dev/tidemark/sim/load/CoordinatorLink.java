@@ -51,16 +51,15 @@ final class CoordinatorLink {
 
   /** {@code then} receives null if there was no response. */
   void call(ApiKeys api, int version, ApiMessage request, Consumer<@Nullable ApiMessage> then) {
-    whenFound(
-        () ->
-            client.call(
-                coordinator,
-                api,
-                version,
-                request,
-                response -> {
-                  coordinator = response == null ? NONE : coordinator;
-                  then.accept(response);
-                }));
+    whenFound(() ->
+        client.call(
+            coordinator,
+            api,
+            version,
+            request,
+            response -> {
+              coordinator = response == null ? NONE : coordinator;
+              then.accept(response);
+            }));
   }
 }

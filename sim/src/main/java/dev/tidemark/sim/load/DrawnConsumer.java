@@ -109,13 +109,11 @@ public final class DrawnConsumer {
         response -> {
           if (response instanceof FetchResponseData data) {
             data.responses()
-                .forEach(
-                    one ->
-                        one.partitions()
-                            .forEach(
-                                partition ->
-                                    updateEndOffset(
-                                        partition.partitionIndex(), partition.highWatermark())));
+                .forEach(one ->
+                    one.partitions()
+                        .forEach(partition ->
+                            updateEndOffset(
+                                partition.partitionIndex(), partition.highWatermark())));
           }
           scheduleNext(ResponseErrors.any(response));
         });
@@ -158,13 +156,10 @@ public final class DrawnConsumer {
         response -> {
           if (response instanceof ListOffsetsResponseData data) {
             data.topics()
-                .forEach(
-                    one ->
-                        one.partitions()
-                            .forEach(
-                                partition ->
-                                    updateEndOffset(
-                                        partition.partitionIndex(), partition.offset())));
+                .forEach(one ->
+                    one.partitions()
+                        .forEach(partition ->
+                            updateEndOffset(partition.partitionIndex(), partition.offset())));
           }
           scheduleNext(ResponseErrors.any(response));
         });

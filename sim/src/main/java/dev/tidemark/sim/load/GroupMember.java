@@ -91,11 +91,10 @@ public final class GroupMember {
 
   private List<ConsumerGroupHeartbeatRequestData.TopicPartitions> ownedPartitions() {
     return assigned.stream()
-        .map(
-            one ->
-                new ConsumerGroupHeartbeatRequestData.TopicPartitions()
-                    .setTopicId(one.topicId())
-                    .setPartitions(one.partitions()))
+        .map(one ->
+            new ConsumerGroupHeartbeatRequestData.TopicPartitions()
+                .setTopicId(one.topicId())
+                .setPartitions(one.partitions()))
         .toList();
   }
 

@@ -43,12 +43,11 @@ public final class LevelReader {
     ClusterNode node = client.pick(client.nodes());
     if (node.isReady()) {
       ContractRead read = draw();
-      node.onDataShard(
-          () -> {
-            ReadChecks.Arrival arrival = checks.arrive(read.topic(), read.partition());
-            node.records()
-                .read(read, result -> client.execute(() -> onResult(node, arrival, read, result)));
-          });
+      node.onDataShard(() -> {
+        ReadChecks.Arrival arrival = checks.arrive(read.topic(), read.partition());
+        node.records()
+            .read(read, result -> client.execute(() -> onResult(node, arrival, read, result)));
+      });
     }
     client.after(1 + randomness.nextInt(MAX_PAUSE_MS), this::next);
   }

@@ -143,9 +143,8 @@ public final class LinkedSite {
             requireNonNull(status.problem()),
             stop ->
                 namedTransactions(partition, stop)
-                    .anyMatch(
-                        offset ->
-                            source.checks.hasExpiredMarker(client.topic(), partition, offset)));
+                    .anyMatch(offset ->
+                        source.checks.hasExpiredMarker(client.topic(), partition, offset)));
       }
     }
   }
@@ -157,21 +156,19 @@ public final class LinkedSite {
     return stop != null
         && hadExpiredMarkerAtStop.getOrDefault(stop, false)
         && namedTransactions(partition, stop)
-            .anyMatch(
-                offset ->
-                    source.checks.survey().hasPurgedMarker(client.topic(), partition, offset));
+            .anyMatch(offset ->
+                source.checks.survey().hasPurgedMarker(client.topic(), partition, offset));
   }
 
   /** The first offsets of the open transactions whose markers the problem calls missing. */
   private LongStream namedTransactions(int partition, MirrorProblem stop) {
     return requireNonNull(leader(partition)).log().producers().entries().stream()
         .mapToLong(ProducerEntry::currentTxnFirstOffset)
-        .filter(
-            offset ->
-                stop.message()
-                    .contains(
-                        "the marker of the transaction in %s-%d from offset %d,"
-                            .formatted(client.topic(), partition, offset)));
+        .filter(offset ->
+            stop.message()
+                .contains(
+                    "the marker of the transaction in %s-%d from offset %d,"
+                        .formatted(client.topic(), partition, offset)));
   }
 
   public int partitions() {

@@ -72,9 +72,8 @@ final class LostTailRequests {
         .skip(1)
         .filter(line -> !line.startsWith(LostTailAccess.UNREAD))
         .map(LostTailEntry::parse)
-        .forEach(
-            tail ->
-                listedAtNs.putIfAbsent(
-                    tail.topic() + " " + tail.partition() + " " + tail.name(), client.nowNs()));
+        .forEach(tail ->
+            listedAtNs.putIfAbsent(
+                tail.topic() + " " + tail.partition() + " " + tail.name(), client.nowNs()));
   }
 }

@@ -43,20 +43,19 @@ public final class OffsetPasses {
     committedAtRead.clear();
     sourcesByMirror
         .values()
-        .forEach(
-            source -> {
-              String topic = source.client.topic();
-              for (int i = 0;
-                  i < source.partitions() && !topic.equals(ClusterChecks.UNSAFE_TOPIC);
-                  i++) {
-                long committed =
-                    source.replicas(i).stream()
-                        .mapToLong(PartitionReplica::highWatermark)
-                        .max()
-                        .orElse(0);
-                committedAtRead.put(new TopicPartition(topic, i), committed);
-              }
-            });
+        .forEach(source -> {
+          String topic = source.client.topic();
+          for (int i = 0;
+              i < source.partitions() && !topic.equals(ClusterChecks.UNSAFE_TOPIC);
+              i++) {
+            long committed =
+                source.replicas(i).stream()
+                    .mapToLong(PartitionReplica::highWatermark)
+                    .max()
+                    .orElse(0);
+            committedAtRead.put(new TopicPartition(topic, i), committed);
+          }
+        });
     rules.onRead(Map.of(), nowMs());
     later(this::poll);
   }

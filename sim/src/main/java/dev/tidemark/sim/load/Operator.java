@@ -82,7 +82,7 @@ public final class Operator {
   private short versionFor(ApiKeys api, ApiMessage request) {
     short version = (short) client.anyVersion(api);
     try {
-      var unused = MessageUtil.toByteBufferAccessor(request, version);
+      var _ = MessageUtil.toByteBufferAccessor(request, version);
       return version;
     } catch (UnsupportedVersionException | NullPointerException e) {
       // Kafka's serializers throw NullPointerException for a null field.

@@ -56,9 +56,8 @@ final class RepeatedBrokerRequests implements Consumer<SentFrame> {
     int node = requireNonNull(brokersByHost.get(frame.to()));
     int delayMs = randomness.nextInt(1 + randomness.nextInt(Transactor.MAX_LATE_MS));
     RequestHeader header = request.header();
-    client.execute(
-        () ->
-            client.after(
-                delayMs, () -> client.sendOnly(node, header.apiKey(), header.apiVersion(), data)));
+    client.execute(() ->
+        client.after(
+            delayMs, () -> client.sendOnly(node, header.apiKey(), header.apiVersion(), data)));
   }
 }

@@ -169,15 +169,14 @@ public final class RequiredReads {
             read.readCommitted,
             TIMEOUT_MS);
     if (read.node.isReady()) {
-      read.node.onDataShard(
-          () ->
-              read.node
-                  .records()
-                  .read(
-                      request,
-                      result ->
-                          client.execute(
-                              () -> then.accept(result instanceof Served one ? one : null))));
+      read.node.onDataShard(() ->
+          read.node
+              .records()
+              .read(
+                  request,
+                  result ->
+                      client.execute(
+                          () -> then.accept(result instanceof Served one ? one : null))));
     }
   }
 

@@ -198,9 +198,8 @@ public final class RoleSwaps {
                 .formatted(one, loss.completeUntilMs));
       } else if (one.offset() >= 0
           && loss.tails.stream()
-              .noneMatch(
-                  tail ->
-                      tail.firstOffset() <= one.offset() && one.offset() <= tail.lastOffset())) {
+              .noneMatch(tail ->
+                  tail.firstOffset() <= one.offset() && one.offset() <= tail.lastOffset())) {
         violations.add(
             Invariant.LOSS_ACCOUNTED, "%s is in no lost tail of the old source".formatted(one));
       }

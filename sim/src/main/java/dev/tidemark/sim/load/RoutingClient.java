@@ -151,7 +151,7 @@ public final class RoutingClient {
   private int leastRecentlyTried() {
     List<Integer> all = new ArrayList<>(listed);
     int first = client.randomness().nextInt(all.size());
-    all.add(0, all.remove(first));
+    all.add(0, all.remove(/* index */ first));
     return all.stream()
         .min(Comparator.comparingLong(id -> connectedAtNs.getOrDefault(id, Long.MIN_VALUE)))
         .orElseThrow();
@@ -168,12 +168,11 @@ public final class RoutingClient {
       metadata.topics().stream()
           .flatMap(topic -> topic.partitions().stream())
           .filter(one -> one.partitionIndex() == 0 && one.leaderEpoch() >= leaderEpoch)
-          .forEach(
-              one -> {
-                // A consumer keeps fetching from its last leader until it learns of another.
-                leader = one.leaderId() == NONE && work == Work.FETCH ? leader : one.leaderId();
-                leaderEpoch = one.leaderEpoch();
-              });
+          .forEach(one -> {
+            // A consumer keeps fetching from its last leader until it learns of another.
+            leader = one.leaderId() == NONE && work == Work.FETCH ? leader : one.leaderId();
+            leaderEpoch = one.leaderEpoch();
+          });
     }
     backoffMs = leader == before ? Math.min(MAX_BACKOFF_MS, 2 * backoffMs) : MIN_BACKOFF_MS;
     client.after(backoffMs, this::next);

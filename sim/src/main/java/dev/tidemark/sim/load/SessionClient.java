@@ -97,16 +97,15 @@ public final class SessionClient {
             remember(ack.position());
           }
         };
-    node.onDataShard(
-        () ->
-            node.records()
-                .write(
-                    client.topic(),
-                    partition,
-                    batch,
-                    acks,
-                    TIMEOUT_MS,
-                    result -> client.execute(() -> done.accept(result))));
+    node.onDataShard(() ->
+        node.records()
+            .write(
+                client.topic(),
+                partition,
+                batch,
+                acks,
+                TIMEOUT_MS,
+                result -> client.execute(() -> done.accept(result))));
   }
 
   /**
@@ -140,14 +139,11 @@ public final class SessionClient {
             random.chance(15),
             false,
             TIMEOUT_MS);
-    node.onDataShard(
-        () -> {
-          ReadChecks.Arrival arrival = checks.arrive(client.topic(), partition);
-          node.records()
-              .read(
-                  read,
-                  result -> client.execute(() -> onResult(node.host(), arrival, read, result)));
-        });
+    node.onDataShard(() -> {
+      ReadChecks.Arrival arrival = checks.arrive(client.topic(), partition);
+      node.records()
+          .read(read, result -> client.execute(() -> onResult(node.host(), arrival, read, result)));
+    });
   }
 
   private void onResult(

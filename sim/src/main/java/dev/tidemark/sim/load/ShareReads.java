@@ -142,12 +142,11 @@ final class ShareReads {
     for (int partition = 0; partition < history.group().partitions(); partition++) {
       var batches =
           acksOf(sent, partition)
-              .map(
-                  ack ->
-                      new ShareFetchRequestData.AcknowledgementBatch()
-                          .setFirstOffset(ack.first())
-                          .setLastOffset(ack.last())
-                          .setAcknowledgeTypes(ack.types()))
+              .map(ack ->
+                  new ShareFetchRequestData.AcknowledgementBatch()
+                      .setFirstOffset(ack.first())
+                      .setLastOffset(ack.last())
+                      .setAcknowledgeTypes(ack.types()))
               .toList();
       if (!batches.isEmpty() || (wanted.contains(partition) && !inSession.contains(partition))) {
         topic
@@ -219,12 +218,11 @@ final class ShareReads {
     for (int partition = 0; partition < history.group().partitions(); partition++) {
       var batches =
           acksOf(sent, partition)
-              .map(
-                  ack ->
-                      new ShareAcknowledgeRequestData.AcknowledgementBatch()
-                          .setFirstOffset(ack.first())
-                          .setLastOffset(ack.last())
-                          .setAcknowledgeTypes(ack.types()))
+              .map(ack ->
+                  new ShareAcknowledgeRequestData.AcknowledgementBatch()
+                      .setFirstOffset(ack.first())
+                      .setLastOffset(ack.last())
+                      .setAcknowledgeTypes(ack.types()))
               .toList();
       if (!batches.isEmpty()) {
         topic
@@ -253,12 +251,10 @@ final class ShareReads {
               && isAlive(sent, result.errorCode())) {
             result
                 .responses()
-                .forEach(
-                    one ->
-                        one.partitions()
-                            .forEach(
-                                data ->
-                                    onAcknowledged(sent, data.partitionIndex(), data.errorCode())));
+                .forEach(one ->
+                    one.partitions()
+                        .forEach(
+                            data -> onAcknowledged(sent, data.partitionIndex(), data.errorCode())));
             continues = sentEpoch != FINAL_EPOCH;
           }
           if (continues) {
@@ -277,11 +273,10 @@ final class ShareReads {
     if (error == Errors.NONE.code()) {
       ShareHistory.Call call = call(sent, partition);
       acksOf(sent, partition)
-          .forEach(
-              ack ->
-                  ack.decisions()
-                      .forEach(
-                          (offset, type) -> history.onAcknowledged(call, partition, offset, type)));
+          .forEach(ack ->
+              ack.decisions()
+                  .forEach(
+                      (offset, type) -> history.onAcknowledged(call, partition, offset, type)));
     } else if (!ACK_ERRORS.contains(Errors.forCode(error))) {
       requireOneOf(FETCH_ERRORS, error, null);
     }

@@ -122,34 +122,31 @@ final class TopicRequests {
 
   private ApiMessage addPartitions() {
     var request = new CreatePartitionsRequestData().setValidateOnly(isWrong());
-    mostlyOnce(
-        () ->
-            request
-                .topics()
-                .add(
-                    new CreatePartitionsTopic()
-                        .setName(name())
-                        .setCount(1 + randomness.nextInt(MAX_PARTITIONS))
-                        .setAssignments(
-                            randomness.chance(50)
-                                ? null
-                                : List.of(
-                                    new CreatePartitionsAssignment().setBrokerIds(replicas())))));
+    mostlyOnce(() ->
+        request
+            .topics()
+            .add(
+                new CreatePartitionsTopic()
+                    .setName(name())
+                    .setCount(1 + randomness.nextInt(MAX_PARTITIONS))
+                    .setAssignments(
+                        randomness.chance(50)
+                            ? null
+                            : List.of(new CreatePartitionsAssignment().setBrokerIds(replicas())))));
     return request.setTimeoutMs(Requests.WAIT_MS);
   }
 
   private ApiMessage delete() {
     var request = new DeleteTopicsRequestData().setTimeoutMs(Requests.WAIT_MS);
-    mostlyOnce(
-        () -> {
-          boolean byId = randomness.chance(50);
-          request
-              .topics()
-              .add(
-                  new DeleteTopicState()
-                      .setName(byId == isWrong() ? name() : null)
-                      .setTopicId(byId ? client.topicId() : Uuid.ZERO_UUID));
-        });
+    mostlyOnce(() -> {
+      boolean byId = randomness.chance(50);
+      request
+          .topics()
+          .add(
+              new DeleteTopicState()
+                  .setName(byId == isWrong() ? name() : null)
+                  .setTopicId(byId ? client.topicId() : Uuid.ZERO_UUID));
+    });
     client.refresh(); // to learn the topic id once the topic is recreated
     return request;
   }

@@ -113,15 +113,14 @@ final class Transactor {
     }
     byte[] value = transaction.name().getBytes(UTF_8);
     NavigableMap<Integer, MemoryRecords> batches = new TreeMap<>();
-    keysByPartition.forEach(
-        (partition, keys) ->
-            batches.put(
+    keysByPartition.forEach((partition, keys) ->
+        batches.put(
+            partition,
+            requests.batch(
                 partition,
-                requests.batch(
-                    partition,
-                    keys.stream()
-                        .map(key -> new SimpleRecord(client.wallMs(), key.getBytes(UTF_8), value))
-                        .toArray(SimpleRecord[]::new))));
+                keys.stream()
+                    .map(key -> new SimpleRecord(client.wallMs(), key.getBytes(UTF_8), value))
+                    .toArray(SimpleRecord[]::new))));
     int acks = client.randomness().chance(PERCENT_ACKS_1) ? 1 : Requests.ACKS_ALL;
     IntConsumer onWritten =
         partition -> {

@@ -33,21 +33,20 @@ final class ContractClient {
 
   void write(ReplicaStage stage, int broker, String name, MemoryRecords batch, short acks) {
     ClusterNode node = ready(stage, broker);
-    node.onDataShard(
-        () ->
-            node.records()
-                .write(
-                    stage.topic(),
-                    0,
-                    batch.buffer(),
-                    acks,
-                    TIMEOUT_MS,
-                    result -> {
-                      if (result instanceof RecordResult.Written written
-                          && written.position() != null) {
-                        tokens.put(name, written.position());
-                      }
-                    }));
+    node.onDataShard(() ->
+        node.records()
+            .write(
+                stage.topic(),
+                0,
+                batch.buffer(),
+                acks,
+                TIMEOUT_MS,
+                result -> {
+                  if (result instanceof RecordResult.Written written
+                      && written.position() != null) {
+                    tokens.put(name, written.position());
+                  }
+                }));
     stage.settle();
   }
 
@@ -65,21 +64,19 @@ final class ContractClient {
     ClusterNode node = ready(stage, broker);
     int number = ++reads;
     lastRead = PENDING;
-    node.onDataShard(
-        () ->
-            node.records()
-                .read(
-                    read,
-                    result -> {
-                      if (number == reads) {
-                        lastRead = describe(result);
-                      }
-                    }));
+    node.onDataShard(() ->
+        node.records()
+            .read(
+                read,
+                result -> {
+                  if (number == reads) {
+                    lastRead = describe(result);
+                  }
+                }));
   }
 
   String awaitRead(ReplicaStage stage) {
-    boolean unused =
-        stage.cluster.scheduler.runUntil(() -> !lastRead.equals(PENDING), 2 * TIMEOUT_MS);
+    boolean _ = stage.cluster.scheduler.runUntil(() -> !lastRead.equals(PENDING), 2 * TIMEOUT_MS);
     return lastRead;
   }
 
@@ -102,16 +99,23 @@ final class ContractClient {
   }
 
   private static String describe(RecordResult result) {
-    if (result instanceof RecordResult.Served served) {
-      List<StoredRecord> records = StoredRecord.of(MemoryRecords.readableRecords(served.batches()));
-      return StateConditions.text(
-          new TopicClient.Read(Errors.NONE, served.highWatermark(), records, 0).values());
-    } else if (result instanceof RecordResult.Redirect redirect) {
-      return "a redirect to " + redirect.leaderId();
-    } else if (result instanceof RecordResult.TokenRejected rejected) {
-      return rejected.verdict().error()
-          + (rejected.verdict() == TokenVerdict.LOST_FOR_NOW ? " for now" : "");
+    switch (result) {
+      case RecordResult.Served served -> {
+        List<StoredRecord> records =
+            StoredRecord.of(MemoryRecords.readableRecords(served.batches()));
+        return StateConditions.text(
+            new TopicClient.Read(Errors.NONE, served.highWatermark(), records, 0).values());
+      }
+      case RecordResult.Redirect redirect -> {
+        return "a redirect to " + redirect.leaderId();
+      }
+      case RecordResult.TokenRejected rejected -> {
+        return rejected.verdict().error()
+            + (rejected.verdict() == TokenVerdict.LOST_FOR_NOW ? " for now" : "");
+      }
+      default -> {
+        return ((RecordResult.Rejected) result).error().name();
+      }
     }
-    return ((RecordResult.Rejected) result).error().name();
   }
 }

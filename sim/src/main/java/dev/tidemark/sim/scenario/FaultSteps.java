@@ -114,11 +114,10 @@ final class FaultSteps {
   private static List<Integer> nodes(ScenarioContext context, List<String> words) {
     return words.stream()
         .filter(word -> !word.equals("the"))
-        .map(
-            word ->
-                word.equals("controller")
-                    ? context.stage().controller()
-                    : context.broker(Integer.parseInt(word)))
+        .map(word ->
+            word.equals("controller")
+                ? context.stage().controller()
+                : context.broker(Integer.parseInt(word)))
         .toList();
   }
 

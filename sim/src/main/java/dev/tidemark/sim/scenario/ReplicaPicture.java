@@ -144,9 +144,8 @@ final class ReplicaPicture {
     StringBuilder offsets = new StringBuilder(" ".repeat(left));
     widths
         .tailMap(first)
-        .forEach(
-            (offset, width) ->
-                offsets.append(" ".repeat(BORDER)).append(pad(String.valueOf(offset), width)));
+        .forEach((offset, width) ->
+            offsets.append(" ".repeat(BORDER)).append(pad(String.valueOf(offset), width)));
     if (!widths.isEmpty()) {
       lines.add(offsets.toString().stripTrailing());
     }

@@ -91,11 +91,10 @@ final class ResponseConditions {
   /** Returns one condition for each kind of result that a query can have. */
   private static List<Condition> conditionsFor(String prefix, List<String> kinds, Query query) {
     return kinds.stream()
-        .map(
-            kind ->
-                new Condition(
-                    prefix + " " + kind,
-                    (context, args) -> Finding.of(expected(kind, args), query.run(context, args))))
+        .map(kind ->
+            new Condition(
+                prefix + " " + kind,
+                (context, args) -> Finding.of(expected(kind, args), query.run(context, args))))
         .toList();
   }
 

@@ -245,13 +245,12 @@ final class ScenarioContext {
   /** Returns the events since the last call that a picture does not show. */
   List<String> takeEvents() throws IOException {
     List<String> events = new ArrayList<>();
-    writes.forEach(
-        (record, write) -> {
-          if (!write.isPending() && !reportedWrites.contains(record)) {
-            reportedWrites.add(record);
-            events.add(record + " is " + outcome(write));
-          }
-        });
+    writes.forEach((record, write) -> {
+      if (!write.isPending() && !reportedWrites.contains(record)) {
+        reportedWrites.add(record);
+        events.add(record + " is " + outcome(write));
+      }
+    });
     if (lastCall != null && !reportedCall && !lastOutcome().equals("pending")) {
       reportedCall = true;
       if (!lastOutcome().equals(DONE)) {

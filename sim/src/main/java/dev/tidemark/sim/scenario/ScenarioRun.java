@@ -2,6 +2,7 @@ package dev.tidemark.sim.scenario;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -91,6 +92,6 @@ public final class ScenarioRun {
       drawn.addAll(picture);
       lastPicture = picture;
     }
-    return drawn;
+    return Collections.unmodifiableList(drawn);
   }
 }

@@ -61,7 +61,7 @@ final class Vocabulary {
 
   static boolean isStep(String text) {
     try {
-      Sentence unused = read(0, text);
+      Sentence _ = read(0, text);
       return true;
     } catch (InvalidScenarioException e) {
       return false;

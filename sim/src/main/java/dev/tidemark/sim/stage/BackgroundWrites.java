@@ -33,13 +33,12 @@ public final class BackgroundWrites {
   }
 
   private void tick() {
-    sentMs.forEach(
-        (write, atMs) -> {
-          slowestMs = Math.max(slowestMs, elapsedMs - atMs);
-          if (!write.isPending() && !(write.hasResponse() && write.error() == Errors.NONE)) {
-            failed++;
-          }
-        });
+    sentMs.forEach((write, atMs) -> {
+      slowestMs = Math.max(slowestMs, elapsedMs - atMs);
+      if (!write.isPending() && !(write.hasResponse() && write.error() == Errors.NONE)) {
+        failed++;
+      }
+    });
     sentMs.keySet().removeIf(write -> !write.isPending());
     if (unsent > 0 && elapsedMs % INTERVAL_MS == 0) {
       unsent--;
@@ -49,7 +48,7 @@ public final class BackgroundWrites {
     }
     elapsedMs++;
     if (!isDone()) {
-      Scheduler.Event unused =
+      Scheduler.Event _ =
           stage.cluster.scheduler.after(NS_PER_MS, "client", "background writes", this::tick);
     }
   }

@@ -500,6 +500,6 @@ public final class ReplicaStage {
     for (String line : list.lines().skip(2).toList()) {
       tails.add(LostTail.parse(line, dir));
     }
-    return tails;
+    return Collections.unmodifiableList(tails);
   }
 }

@@ -18,13 +18,12 @@ final class SeedSearch {
   static Iterable<SeededRun> from(SeededRun recorded, String topic, int runs) {
     return () ->
         Stream.iterate(recorded, SeededRun::next)
-            .filter(
-                run -> {
-                  Simulation simulation = run.simulation();
-                  return isWorthRunning(simulation, topic)
-                      && (!topic.equals("journal.txt") || simulation.syncs())
-                      && (run.equals(recorded) || !simulation.hasLink());
-                })
+            .filter(run -> {
+              Simulation simulation = run.simulation();
+              return isWorthRunning(simulation, topic)
+                  && (!topic.equals("journal.txt") || simulation.syncs())
+                  && (run.equals(recorded) || !simulation.hasLink());
+            })
             .limit(runs)
             .iterator();
   }

@@ -199,12 +199,11 @@ final class Administrator {
         new DescribeConfigsRequestData()
             .setResources(
                 node.image().configs().resourceData().keySet().stream()
-                    .map(
-                        resource ->
-                            new DescribeConfigsRequestData.DescribeConfigsResource()
-                                .setResourceType(resource.type().id())
-                                .setResourceName(resource.name())
-                                .setConfigurationKeys(null))
+                    .map(resource ->
+                        new DescribeConfigsRequestData.DescribeConfigsResource()
+                            .setResourceType(resource.type().id())
+                            .setResourceName(resource.name())
+                            .setConfigurationKeys(null))
                     .toList()));
   }
 

@@ -209,11 +209,10 @@ final class Episode {
       measured(node::runEvents);
       awaitResponses(peer, open);
     }
-    measured(
-        () -> {
-          peer.disconnect();
-          node.runEvents();
-        });
+    measured(() -> {
+      peer.disconnect();
+      node.runEvents();
+    });
   }
 
   private void send(Peer peer, Plan plan, ArrayDeque<Sent> open, boolean pipelines) {
@@ -225,13 +224,12 @@ final class Episode {
       memberBytes += Math.min(frame.remaining(), MAX_MEMBER_BYTES);
     }
     open.add(new Sent(plan, sent, plan.api() != ApiKeys.PRODUCE));
-    measured(
-        () -> {
-          peer.write(frame);
-          if (!pipelines) {
-            node.runEvents();
-          }
-        });
+    measured(() -> {
+      peer.write(frame);
+      if (!pipelines) {
+        node.runEvents();
+      }
+    });
     readResponses(peer, open);
   }
 

@@ -36,7 +36,7 @@ record Field(
 
   /** The whole request as a struct. */
   static Field request(ApiKeys api, int version) {
-    return REQUESTS.computeIfAbsent(api.name + version, unused -> read(api, version));
+    return REQUESTS.computeIfAbsent(api.name + version, _ -> read(api, version));
   }
 
   boolean isIn(String... partsOfPath) {

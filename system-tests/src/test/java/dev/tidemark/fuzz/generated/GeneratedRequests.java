@@ -34,7 +34,7 @@ final class GeneratedRequests {
     Thread runner = new Thread(() -> run(Long.parseLong(args[0]), Integer.parseInt(args[1])));
     runner.setUncaughtExceptionHandler((thread, failure) -> fail(failure));
     ScheduledExecutorService watchdog = Executors.newSingleThreadScheduledExecutor();
-    var unused = watchdog.scheduleAtFixedRate(() -> watch(runner), 1, 1, TimeUnit.SECONDS);
+    var _ = watchdog.scheduleAtFixedRate(() -> watch(runner), 1, 1, TimeUnit.SECONDS);
     runner.start();
     runner.join();
   }
@@ -54,7 +54,7 @@ final class GeneratedRequests {
         failed++;
         System.out.printf("After %d requests in all:%n", sent + current.sent());
         print(e);
-        var unused = log.take();
+        var _ = log.take();
       }
       sent += Math.max(1, current.sent());
     }

@@ -94,10 +94,8 @@ record GroupClient(Administrator client, String groupId) {
   void commit(TopicImage topic) {
     var partitions =
         topic.partitions().keySet().stream()
-            .map(
-                id ->
-                    new OffsetCommitRequestData.OffsetCommitRequestPartition()
-                        .setPartitionIndex(id))
+            .map(id ->
+                new OffsetCommitRequestData.OffsetCommitRequestPartition().setPartitionIndex(id))
             .toList();
     var offsets =
         new OffsetCommitRequestData.OffsetCommitRequestTopic()

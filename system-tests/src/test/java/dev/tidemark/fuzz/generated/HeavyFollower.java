@@ -35,15 +35,14 @@ final class HeavyFollower {
       var fetched = new FetchRequestData.FetchTopic().setTopicId(topic.id());
       topic
           .partitions()
-          .forEach(
-              (id, partition) ->
-                  fetched
-                      .partitions()
-                      .add(
-                          new FetchRequestData.FetchPartition()
-                              .setPartition(id)
-                              .setCurrentLeaderEpoch(partition.leaderEpoch)
-                              .setPartitionMaxBytes(1 << 20)));
+          .forEach((id, partition) ->
+              fetched
+                  .partitions()
+                  .add(
+                      new FetchRequestData.FetchPartition()
+                          .setPartition(id)
+                          .setCurrentLeaderEpoch(partition.leaderEpoch)
+                          .setPartitionMaxBytes(1 << 20)));
       fetch.topics().add(fetched);
     }
     node.advanceMs(500);
@@ -71,15 +70,14 @@ final class HeavyFollower {
         .cluster()
         .broker(1)
         .supportedFeatures()
-        .forEach(
-            (name, range) ->
-                request
-                    .features()
-                    .mustAdd(
-                        new BrokerRegistrationRequestData.Feature()
-                            .setName(name)
-                            .setMinSupportedVersion(range.min())
-                            .setMaxSupportedVersion(range.max())));
+        .forEach((name, range) ->
+            request
+                .features()
+                .mustAdd(
+                    new BrokerRegistrationRequestData.Feature()
+                        .setName(name)
+                        .setMinSupportedVersion(range.min())
+                        .setMaxSupportedVersion(range.max())));
     return ((BrokerRegistrationResponseData) administrator.call(request).data()).brokerEpoch();
   }
 

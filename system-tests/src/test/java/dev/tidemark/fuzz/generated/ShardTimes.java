@@ -64,7 +64,7 @@ final class ShardTimes {
   }
 
   public static void main(String[] args) throws IOException {
-    var unused = LogWatch.ofProcess();
+    var _ = LogWatch.ofProcess();
     ShardTimes times = new ShardTimes();
     for (int run = 1; run <= 2; run++) {
       String suffix = ", run " + run;
@@ -105,7 +105,7 @@ final class ShardTimes {
   }
 
   private void print(String what, Runnable requests) {
-    long unused = node.events().takeLongestMs();
+    long _ = node.events().takeLongestMs();
     requests.run();
     long ms = node.events().takeLongestMs();
     node.advanceMs(500);
@@ -199,7 +199,7 @@ final class ShardTimes {
   private long longestEventMs(Case one, String user) {
     ByteBuffer frame = Peer.asReceived(frame(one));
     Peer peer = new Peer(node, 0, user, !ApiKeys.brokerApis().contains(one.api()));
-    long unused = node.events().takeLongestMs();
+    long _ = node.events().takeLongestMs();
     node.events().measure(() -> peer.write(frame));
     node.runEvents();
     for (int ms = 0; peer.read() == null && !peer.isClosedByNode() && ms < MAX_WAIT_MS; ms += 250) {

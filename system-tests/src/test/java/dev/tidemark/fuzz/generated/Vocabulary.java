@@ -98,7 +98,7 @@ final class Vocabulary {
   private List<String> words(Field field, long fresh, SplittableRandom random) {
     if (field.path().endsWith("Configs.Name") || field.name().equals("ConfigurationKeys")) {
       ConfigKey drawn = ConfigValues.key(resource, random);
-      ConfigKey favourite = favourites.computeIfAbsent(resource, unused -> drawn);
+      ConfigKey favourite = favourites.computeIfAbsent(resource, _ -> drawn);
       config = random.nextBoolean() ? favourite : drawn;
       return List.of(config.name);
     }

@@ -26,7 +26,7 @@ final class WorkMeter {
   private final long startMs = cpuMs(Thread.currentThread());
 
   static long cpuMs(Thread thread) {
-    return THREADS.getThreadCpuTime(thread.getId()) / 1_000_000;
+    return THREADS.getThreadCpuTime(thread.threadId()) / 1_000_000;
   }
 
   /** {@code partitions} of the node may all be created, described or deleted. */

@@ -25,7 +25,7 @@ class WorkPerEventTest {
 
   @BeforeAll
   static void start() throws IOException {
-    var unused = LogWatch.ofProcess();
+    var _ = LogWatch.ofProcess();
     node = new VirtualNode(new VirtualNode.Setup(false, 1, false));
     administrator = new Administrator(node);
     administrator.setUp(false);
@@ -37,7 +37,7 @@ class WorkPerEventTest {
   }
 
   private static void assertSmallEvents(Runnable requests) {
-    long unused = node.events().takeMostBytes();
+    long _ = node.events().takeMostBytes();
     requests.run();
     assertThat(node.events().takeMostBytes()).isLessThan(MAX_BYTES);
   }
@@ -49,12 +49,11 @@ class WorkPerEventTest {
   @Test
   void joiningWithManyTopicsAndLeaving() {
     GroupClient group = new GroupClient(administrator, "names");
-    assertSmallEvents(
-        () -> {
-          assertHasAllTopics(group.join("a", ALL));
-          assertThat(group.join("b", ALL).errorCode()).isZero();
-          assertThat(group.leave("a").errorCode()).isZero();
-        });
+    assertSmallEvents(() -> {
+      assertHasAllTopics(group.join("a", ALL));
+      assertThat(group.join("b", ALL).errorCode()).isZero();
+      assertThat(group.leave("a").errorCode()).isZero();
+    });
   }
 
   @Test

@@ -220,7 +220,7 @@ class BrokerMetricsTest {
     var format = new FormatOptions(Uuid.randomUuid().toString(), FormatOptions.Voters.DEFAULT, "");
     ExecutorService starter = Executors.newSingleThreadExecutor();
     try {
-      var unused = starter.submit(() -> BrokerProcess.start(configs, format));
+      var _ = starter.submit(() -> BrokerProcess.start(configs, format));
       Await.until(
           "the controller's metrics",
           () -> scrape(ports.get(2), "localhost").contains("activecontrollercount 0"));
@@ -310,14 +310,13 @@ class BrokerMetricsTest {
     assertThat(new ProcessProbe(List.of(shard), Duration.ofMinutes(1)).checkLiveness().get())
         .isEmpty();
     assertThat(probe.checkReadiness().get()).contains("the broker is starting");
-    shard.execute(
-        () -> {
-          try {
-            release.await();
-          } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-          }
-        });
+    shard.execute(() -> {
+      try {
+        release.await();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    });
     Optional<String> why = probe.checkLiveness().get();
     release.countDown();
     shard.stop();
@@ -331,8 +330,7 @@ class BrokerMetricsTest {
     CompletableFuture<Boolean> release = new CompletableFuture<>();
     ExecutorService threads = Executors.newCachedThreadPool();
     try {
-      var unused =
-          threads.submit(() -> broker.query(node -> hangs.complete(true) && release.join()));
+      var _ = threads.submit(() -> broker.query(node -> hangs.complete(true) && release.join()));
       hangs.join();
       List<Callable<HttpResponse<String>>> requests = new ArrayList<>();
       for (String path :
@@ -437,10 +435,9 @@ class BrokerMetricsTest {
 
   private static void throwOn(BrokerProcess broker, Shard shard, RuntimeException failure)
       throws Exception {
-    shard.execute(
-        () -> {
-          throw failure;
-        });
+    shard.execute(() -> {
+      throw failure;
+    });
     broker.query(insight -> true);
   }
 

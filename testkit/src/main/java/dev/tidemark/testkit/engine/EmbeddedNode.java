@@ -109,13 +109,12 @@ final class EmbeddedNode implements EngineNode {
 
   @Override
   public void holdReplication(boolean holds) throws IOException, InterruptedException {
-    onDataShard(
-        () -> {
-          hooks.dataLinks().holdLeaders(holds);
-          if (!holds) {
-            hooks.dataLinks().partitions().releaseAll();
-          }
-        });
+    onDataShard(() -> {
+      hooks.dataLinks().holdLeaders(holds);
+      if (!holds) {
+        hooks.dataLinks().partitions().releaseAll();
+      }
+    });
   }
 
   @Override
@@ -149,12 +148,11 @@ final class EmbeddedNode implements EngineNode {
   /** Applies the action on the data shard. Returns false if this node has no replica. */
   private boolean onPartition(String topic, int partition, Predicate<PartitionId> action)
       throws IOException, InterruptedException {
-    return process.query(
-        insight -> {
-          PartitionReplica replica = insight.replica(topic, partition);
-          return replica != null
-              && action.test(new PartitionId(replica.log().id().topicId(), partition));
-        });
+    return process.query(insight -> {
+      PartitionReplica replica = insight.replica(topic, partition);
+      return replica != null
+          && action.test(new PartitionId(replica.log().id().topicId(), partition));
+    });
   }
 
   @Override
@@ -176,31 +174,29 @@ final class EmbeddedNode implements EngineNode {
 
   @Override
   public void intercept(Interception all) throws IOException, InterruptedException {
-    boolean unused =
-        process.query(
-            insight -> {
-              TopicNames names = TopicNames.knownTo(insight);
-              hooks.dataLinks().requestFilter().set(all.holds(), names);
-              hooks.served().intercept(all, names);
-              return true;
-            });
+    boolean _ =
+        process.query(insight -> {
+          TopicNames names = TopicNames.knownTo(insight);
+          hooks.dataLinks().requestFilter().set(all.holds(), names);
+          hooks.served().intercept(all, names);
+          return true;
+        });
   }
 
   @Override
   public void holdMarkers(boolean holds) throws IOException, InterruptedException {
-    boolean unused =
-        process.query(
-            insight -> {
-              insight.transactions().holdMarkers(holds);
-              return true;
-            });
+    boolean _ =
+        process.query(insight -> {
+          insight.transactions().holdMarkers(holds);
+          return true;
+        });
   }
 
   @Override
   public void advanceTime(long ms) throws IOException, InterruptedException {
     onDataShard(() -> hooks.time().advance(ms));
     await(process.query(PendingRetention::rolls)); // runs after the timers that became due
-    int unused = process.query(PendingRetention::finishRenames);
+    int _ = process.query(PendingRetention::finishRenames);
   }
 
   @Override
@@ -210,18 +206,16 @@ final class EmbeddedNode implements EngineNode {
 
   @Override
   public void advanceReplicaLag(long ms) throws IOException, InterruptedException {
-    boolean unused =
-        process.query(
-            insight -> {
-              hooks.replicaTime().advance(ms);
-              insight.forEachReplica(
-                  replica -> {
-                    if (replica.role() instanceof PartitionLeader leader) {
-                      leader.checkIsr();
-                    }
-                  });
-              return true;
-            });
+    boolean _ =
+        process.query(insight -> {
+          hooks.replicaTime().advance(ms);
+          insight.forEachReplica(replica -> {
+            if (replica.role() instanceof PartitionLeader leader) {
+              leader.checkIsr();
+            }
+          });
+          return true;
+        });
   }
 
   @Override
@@ -248,14 +242,13 @@ final class EmbeddedNode implements EngineNode {
 
   private static void runOn(Shard shard, Runnable action) throws IOException, InterruptedException {
     CountDownLatch done = new CountDownLatch(1);
-    shard.execute(
-        () -> {
-          try {
-            action.run();
-          } finally {
-            done.countDown();
-          }
-        });
+    shard.execute(() -> {
+      try {
+        action.run();
+      } finally {
+        done.countDown();
+      }
+    });
     await(done);
   }
 
@@ -316,19 +309,18 @@ final class EmbeddedNode implements EngineNode {
   @Override
   public List<WithContent<StoredRecord>> records(String topic, int partition, long startOffset)
       throws IOException, InterruptedException {
-    return process.query(
-        insight -> {
-          PartitionReplica replica = insight.replica(topic, partition);
-          try {
-            return replica == null
-                ? List.<WithContent<StoredRecord>>of()
-                : StoredRecords.read(replica.log(), startOffset);
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          } catch (LogOffsetOutOfRangeException e) {
-            return List.of(); // truncated meanwhile
-          }
-        });
+    return process.query(insight -> {
+      PartitionReplica replica = insight.replica(topic, partition);
+      try {
+        return replica == null
+            ? List.<WithContent<StoredRecord>>of()
+            : StoredRecords.read(replica.log(), startOffset);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      } catch (LogOffsetOutOfRangeException e) {
+        return List.of(); // truncated meanwhile
+      }
+    });
   }
 
   @Override
@@ -365,12 +357,9 @@ final class EmbeddedNode implements EngineNode {
   public @Nullable TransactionIndex transactionIndex(String topic, int partition)
       throws IOException, InterruptedException {
     return process
-        .query(
-            insight ->
-                Optional.ofNullable(insight.replica(topic, partition))
-                    .map(
-                        replica ->
-                            StoredRecords.transactions(replica.log(), replica.highWatermark())))
+        .query(insight ->
+            Optional.ofNullable(insight.replica(topic, partition))
+                .map(replica -> StoredRecords.transactions(replica.log(), replica.highWatermark())))
         .orElse(null);
   }
 
@@ -436,11 +425,10 @@ final class EmbeddedNode implements EngineNode {
   public void expireShareLocks(String groupId) throws IOException, InterruptedException {
     CountDownLatch done = new CountDownLatch(1);
     await(
-        process.query(
-            insight -> {
-              insight.expireShareLocks(groupId, done::countDown);
-              return done;
-            }));
+        process.query(insight -> {
+          insight.expireShareLocks(groupId, done::countDown);
+          return done;
+        }));
   }
 
   @Override

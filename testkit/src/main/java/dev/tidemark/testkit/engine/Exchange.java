@@ -237,7 +237,7 @@ final class Exchange {
       if (one.kind() == Kind.HOLD && matches(one)) {
         if (!one.equals(heldBy)) {
           heldBy = one;
-          int unused = one.times().incrementAndGet();
+          int _ = one.times().incrementAndGet();
         }
         return true;
       }
@@ -264,7 +264,7 @@ final class Exchange {
   /** Counts the fault's occurrence when the response leaves the queue. */
   void countFault() {
     if (fault != null) {
-      int unused = fault.times().incrementAndGet();
+      int _ = fault.times().incrementAndGet();
     }
   }
 }

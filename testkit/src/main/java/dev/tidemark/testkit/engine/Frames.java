@@ -63,7 +63,7 @@ final class Frames {
 
   /** Parses a response, starting at its header. */
   static ApiMessage response(ApiKeys api, short version, ByteBuffer bytes) {
-    ResponseHeader unused = ResponseHeader.parse(bytes, api.responseHeaderVersion(version));
+    ResponseHeader _ = ResponseHeader.parse(bytes, api.responseHeaderVersion(version));
     ApiMessage message = api.messageType.newResponse();
     message.read(new ByteBufferAccessor(bytes), version);
     return message;

@@ -19,11 +19,10 @@ final class Freeze {
     Freeze freeze = new Freeze();
     CountDownLatch blocked = new CountDownLatch(shards.size());
     for (Shard shard : shards) {
-      shard.execute(
-          () -> {
-            blocked.countDown();
-            freeze.block();
-          });
+      shard.execute(() -> {
+        blocked.countDown();
+        freeze.block();
+      });
     }
     if (!blocked.await(TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
       freeze.end();

@@ -76,17 +76,14 @@ final class GroupCalls {
         group.groupId(),
         group.groupState(),
         group.members().stream()
-            .map(
-                member ->
-                    new GroupState.Member(
-                        member.memberId(),
-                        member.clientId(),
-                        member.assignment().topicPartitions().stream()
-                            .flatMap(
-                                topic ->
-                                    topic.partitions().stream()
-                                        .map(one -> topic.topicName() + "-" + one))
-                            .toList()))
+            .map(member ->
+                new GroupState.Member(
+                    member.memberId(),
+                    member.clientId(),
+                    member.assignment().topicPartitions().stream()
+                        .flatMap(topic ->
+                            topic.partitions().stream().map(one -> topic.topicName() + "-" + one))
+                        .toList()))
             .toList());
   }
 
@@ -95,10 +92,9 @@ final class GroupCalls {
         group.groupId(),
         group.groupState(),
         group.members().stream()
-            .map(
-                member ->
-                    new GroupState.Member(
-                        member.memberId(), member.clientId(), assigned(member.memberAssignment())))
+            .map(member ->
+                new GroupState.Member(
+                    member.memberId(), member.clientId(), assigned(member.memberAssignment())))
             .toList());
   }
 

@@ -111,12 +111,11 @@ final class HeldPartitions {
       FetchRequestData fetch = (FetchRequestData) request.body().data();
       fetch
           .topics()
-          .forEach(
-              topic ->
-                  topic
-                      .partitions()
-                      .forEach(
-                          one -> onFetchOffset(new PartitionId(topic.topicId(), one.partition()))));
+          .forEach(topic ->
+              topic
+                  .partitions()
+                  .forEach(
+                      one -> onFetchOffset(new PartitionId(topic.topicId(), one.partition()))));
       fetch.setMaxWaitMs(Math.min(MAX_WAIT_MS, fetch.maxWaitMs()));
       return Frames.of(request);
     }
@@ -167,19 +166,18 @@ final class HeldPartitions {
     }
 
     private void putBack(FetchResponseData response) {
-      held.forEach(
-          (key, one) -> {
-            PartitionData kept = one.kept;
-            if (kept == null || one.from != this) {
-              return;
-            }
-            boolean steps = one.steps > 0 && FetchResponse.recordsSize(kept) > 0;
-            if (one.released || steps) {
-              add(response, key, one.released ? kept : firstBatch(kept));
-              one.steps = Math.max(0, one.steps - 1);
-              one.forget();
-            }
-          });
+      held.forEach((key, one) -> {
+        PartitionData kept = one.kept;
+        if (kept == null || one.from != this) {
+          return;
+        }
+        boolean steps = one.steps > 0 && FetchResponse.recordsSize(kept) > 0;
+        if (one.released || steps) {
+          add(response, key, one.released ? kept : firstBatch(kept));
+          one.steps = Math.max(0, one.steps - 1);
+          one.forget();
+        }
+      });
       dropReleased();
     }
   }

@@ -59,13 +59,11 @@ final class HeldReadPoints {
     for (var topic : response.topics()) {
       topic
           .partitions()
-          .removeIf(
-              point -> {
-                PartitionId id =
-                    request.partitions.get(
-                        new TopicPartition(topic.name(), point.partitionIndex()));
-                return id != null && isHeld.test(id);
-              });
+          .removeIf(point -> {
+            PartitionId id =
+                request.partitions.get(new TopicPartition(topic.name(), point.partitionIndex()));
+            return id != null && isHeld.test(id);
+          });
     }
     frame.release();
     return Frames.inbound(ApiKeys.LIST_OFFSETS, request.version, correlationId, response);

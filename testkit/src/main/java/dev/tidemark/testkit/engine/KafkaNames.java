@@ -17,16 +17,15 @@ final class KafkaNames {
         .map(Enum::name)
         .filter(wanted::equals)
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "'%s' is not a Kafka client API; give one of %s"
-                        .formatted(
-                            name,
-                            ApiKeys.clientApis().stream()
-                                .map(Enum::name)
-                                .sorted()
-                                .collect(Collectors.joining(", ")))));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "'%s' is not a Kafka client API; give one of %s"
+                    .formatted(
+                        name,
+                        ApiKeys.clientApis().stream()
+                            .map(Enum::name)
+                            .sorted()
+                            .collect(Collectors.joining(", ")))));
   }
 
   /** Returns the canonical name. Rejects a name that is not a Kafka error. */
@@ -37,11 +36,10 @@ final class KafkaNames {
         .map(Enum::name)
         .filter(wanted::equals)
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "'%s' is not a Kafka error; give a name from Kafka's Errors, such as %s"
-                        .formatted(name, "NOT_ENOUGH_REPLICAS or NOT_LEADER_OR_FOLLOWER")));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "'%s' is not a Kafka error; give a name from Kafka's Errors, such as %s"
+                    .formatted(name, "NOT_ENOUGH_REPLICAS or NOT_LEADER_OR_FOLLOWER")));
   }
 
   private static String canonical(String name) {

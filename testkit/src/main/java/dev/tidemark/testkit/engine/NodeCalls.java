@@ -108,7 +108,7 @@ final class NodeCalls {
 
   void findCoordinator(String key, CoordinatorType type) throws IOException {
     var request = new FindCoordinatorRequestData().setKey(key).setKeyType(type.id());
-    ApiMessage unused = send(ApiKeys.FIND_COORDINATOR, (short) 3, request);
+    ApiMessage _ = send(ApiKeys.FIND_COORDINATOR, (short) 3, request);
   }
 
   /**
@@ -144,22 +144,21 @@ final class NodeCalls {
 
   List<LostTail> lostTails() throws IOException {
     return lostTailEntries()
-        .map(
-            entry ->
-                new LostTail(
-                    entry.topic(),
-                    entry.partition(),
-                    entry.ofBroker(),
-                    entry.startOffset(),
-                    entry.endOffset(),
-                    entry.records(),
-                    entry.state() == LostTailEntry.State.EXACT))
+        .map(entry ->
+            new LostTail(
+                entry.topic(),
+                entry.partition(),
+                entry.ofBroker(),
+                entry.startOffset(),
+                entry.endOffset(),
+                entry.records(),
+                entry.state() == LostTailEntry.State.EXACT))
         .toList();
   }
 
   void dropLostTails() throws IOException {
     for (LostTailEntry entry : lostTailEntries().toList()) {
-      String unused =
+      String _ =
           send(
               LostTailField.Call.CHANGE,
               "drop %s %d %s".formatted(entry.topic(), entry.partition(), entry.name()));

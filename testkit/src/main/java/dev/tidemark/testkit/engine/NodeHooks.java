@@ -96,6 +96,7 @@ final class NodeHooks implements Embedding {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality") // a node has one object for each shard
   public Dialer wrapDialer(Shard from, Dialer dialer) {
     OutgoingLinks ofData = dataLinks();
     if (from == ofData.shard()) {

@@ -29,7 +29,7 @@ final class PendingRetention {
             .toList();
     try {
       for (PartitionLog log : pending) {
-        List<String> unused = log.dir().list(); // a listing runs the pending renames first
+        List<String> _ = log.dir().list(); // a listing runs the pending renames first
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -42,13 +42,12 @@ final class RequestFilter {
 
   private List<ReplicationHold> holdsOf(PartitionId key, FetchPartition position) {
     return holds.stream()
-        .filter(
-            one ->
-                one instanceof ReplicationHold.OfHighWatermark hold
-                    && hold.topic().equals(names.of(key.topicId()))
-                    && hold.partition() == key.partition()
-                    && hold.leaderEpoch() == position.currentLeaderEpoch()
-                    && hold.endOffset() < position.fetchOffset())
+        .filter(one ->
+            one instanceof ReplicationHold.OfHighWatermark hold
+                && hold.topic().equals(names.of(key.topicId()))
+                && hold.partition() == key.partition()
+                && hold.leaderEpoch() == position.currentLeaderEpoch()
+                && hold.endOffset() < position.fetchOffset())
         .toList();
   }
 
@@ -112,20 +111,16 @@ final class RequestFilter {
 
     private void putBack(FetchRequestData fetch) {
       new LinkedHashMap<>(withheld)
-          .forEach(
-              (key, position) -> {
-                if (holdsOf(key, position).isEmpty()) {
-                  withheld.remove(key);
-                  fetch
-                      .topics()
-                      .add(
-                          new FetchTopic()
-                              .setTopicId(key.topicId())
-                              .setPartitions(List.of(position)));
-                } else {
-                  fetch.setMaxWaitMs(Math.min(HeldPartitions.MAX_WAIT_MS, fetch.maxWaitMs()));
-                }
-              });
+          .forEach((key, position) -> {
+            if (holdsOf(key, position).isEmpty()) {
+              withheld.remove(key);
+              fetch
+                  .topics()
+                  .add(new FetchTopic().setTopicId(key.topicId()).setPartitions(List.of(position)));
+            } else {
+              fetch.setMaxWaitMs(Math.min(HeldPartitions.MAX_WAIT_MS, fetch.maxWaitMs()));
+            }
+          });
     }
 
     /** Returns the response to deliver. */

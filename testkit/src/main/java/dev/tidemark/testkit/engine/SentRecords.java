@@ -5,6 +5,7 @@ import dev.tidemark.testkit.StoredRecord;
 import dev.tidemark.testkit.Write;
 import dev.tidemark.testkit.spi.WithContent;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +45,7 @@ final class SentRecords {
     List<WithContent<StoredRecord>> found = new ArrayList<>();
     try {
       StoredRecords.add(found, sent, 0);
-      return found;
+      return Collections.unmodifiableList(found);
     } catch (KafkaException e) {
       return List.of(); // invalid records; the broker reports the error to the client
     }

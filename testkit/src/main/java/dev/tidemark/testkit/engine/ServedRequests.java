@@ -108,14 +108,13 @@ final class ServedRequests {
 
   List<ApiTraffic> traffic() {
     return counts.entrySet().stream()
-        .map(
-            one ->
-                new ApiTraffic(
-                    brokerId,
-                    one.getKey().api(),
-                    one.getKey().clientId(),
-                    one.getValue()[0],
-                    one.getValue()[1]))
+        .map(one ->
+            new ApiTraffic(
+                brokerId,
+                one.getKey().api(),
+                one.getKey().clientId(),
+                one.getValue()[0],
+                one.getValue()[1]))
         .toList();
   }
 }

@@ -40,7 +40,7 @@ final class StoredRecords {
       }
       ByteBuffer bytes = ByteBuffer.allocate(read.length());
       try {
-        int unused = slice.read(bytes, 0);
+        int _ = slice.read(bytes, 0);
       } finally {
         slice.release();
       }
@@ -56,10 +56,9 @@ final class StoredRecords {
           log.lastStableOffset(highWatermark),
           highWatermark,
           log.abortedTransactions(log.logStartOffset(), log.logEndOffset()).stream()
-              .map(
-                  one ->
-                      new TransactionIndex.Aborted(
-                          one.producerId(), one.firstOffset(), one.lastOffset()))
+              .map(one ->
+                  new TransactionIndex.Aborted(
+                      one.producerId(), one.firstOffset(), one.lastOffset()))
               .toList());
     } catch (IOException e) {
       throw new UncheckedIOException(e);

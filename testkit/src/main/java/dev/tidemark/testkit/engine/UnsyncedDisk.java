@@ -69,7 +69,7 @@ final class UnsyncedDisk {
 
   /** Discards unsynced data. The files must not be in use. */
   synchronized void losePower() throws IOException {
-    int unused = losses.incrementAndGet();
+    int _ = losses.incrementAndGet();
     List<Path> files;
     try (Stream<Path> all = Files.walk(dir.toAbsolutePath())) {
       files = all.filter(Files::isRegularFile).toList();

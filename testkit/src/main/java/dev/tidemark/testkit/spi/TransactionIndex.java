@@ -14,10 +14,9 @@ public record TransactionIndex(long lastStableOffset, long highWatermark, List<A
 
   public boolean isAborted(StoredRecord record) {
     return aborted.stream()
-        .anyMatch(
-            one ->
-                one.producerId == record.producerId()
-                    && one.firstOffset <= record.offset()
-                    && record.offset() <= one.lastOffset);
+        .anyMatch(one ->
+            one.producerId == record.producerId()
+                && one.firstOffset <= record.offset()
+                && record.offset() <= one.lastOffset);
   }
 }

@@ -28,11 +28,10 @@ record ClusterScope(ClusterAccess cluster, Generation generation, RestoreOptions
     boolean mayContinueUnknown = !hasSameId && !metadata.lacksAclsOrConfigs();
     boolean continues =
         topics.stream()
-            .anyMatch(
-                one ->
-                    one.existsAnd(one.topic()::isBegunWithClusterIn)
-                        || (mayContinueUnknown
-                            && one.existsAnd(one.topic()::isBegunWithUnknownScopeIn)));
+            .anyMatch(one ->
+                one.existsAnd(one.topic()::isBegunWithClusterIn)
+                    || (mayContinueUnknown
+                        && one.existsAnd(one.topic()::isBegunWithUnknownScopeIn)));
     if (!continues) {
       requireNoTopics(topics);
       if (!options.allowsUsedCluster()) {

@@ -110,7 +110,7 @@ public record Generations(BackupDirectory directory, String source) {
     List<Integer> numbers = new ArrayList<>(directory.numbers());
     numbers.sort(
         Comparator.comparing((Integer one) -> one > before)
-            .thenComparing(one -> Math.abs(one - before)));
+            .thenComparingInt(one -> Math.abs(one - before)));
     for (int number : numbers) {
       Generation generation = readIfIntact(number);
       if (generation != null && generation.hasAllTopics()) {

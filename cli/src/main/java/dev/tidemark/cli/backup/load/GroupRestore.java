@@ -65,11 +65,10 @@ final class GroupRestore {
       topic.topic().saved().offsets().stream()
           .filter(one -> isWanted.test(one.group()))
           .sorted(Comparator.comparingInt(SavedTopic.GroupOffset::partition))
-          .forEach(
-              one ->
-                  byGroup
-                      .computeIfAbsent(one.group(), any -> new ArrayList<>())
-                      .add(new Wanted(topic, one)));
+          .forEach(one ->
+              byGroup
+                  .computeIfAbsent(one.group(), any -> new ArrayList<>())
+                  .add(new Wanted(topic, one)));
     }
     GroupRestore restore = new GroupRestore(cluster);
     Map<String, GroupListing> listed = byGroup.isEmpty() ? Map.of() : list(cluster);

@@ -107,14 +107,12 @@ final class MetadataRestore {
         Map.of(MIN_ISR, minIsr, HealingConfig.GROW_INTERNAL_TOPICS, "true");
     Predicate<Change> isSeeded =
         one -> seeded.containsKey(one.key()) && seeded.get(one.key()).equals(one.oldValue());
-    current.forEach(
-        (resource, values) ->
-            values.entrySet().stream()
-                .map(
-                    one -> new Change("config", nameOf(resource), one.getKey(), one.getValue(), ""))
-                // A new cluster gets its bucket before the restore.
-                .filter(one -> !isSeeded.test(one) && !RemoteKeys.isRemoteKey(one.key()))
-                .forEach(one -> own.add(one.subject())));
+    current.forEach((resource, values) ->
+        values.entrySet().stream()
+            .map(one -> new Change("config", nameOf(resource), one.getKey(), one.getValue(), ""))
+            // A new cluster gets its bucket before the restore.
+            .filter(one -> !isSeeded.test(one) && !RemoteKeys.isRemoteKey(one.key()))
+            .forEach(one -> own.add(one.subject())));
     for (SavedCluster.Configs wanted : saved) {
       ConfigResource resource = wanted.resource();
       List<Change> changes =
@@ -170,9 +168,8 @@ final class MetadataRestore {
 
   private static Map<String, String> texts(Map<String, Double> values) {
     Map<String, String> texts = new HashMap<>();
-    values.forEach(
-        (key, value) ->
-            texts.put(key, BigDecimal.valueOf(value).stripTrailingZeros().toPlainString()));
+    values.forEach((key, value) ->
+        texts.put(key, BigDecimal.valueOf(value).stripTrailingZeros().toPlainString()));
     return texts;
   }
 
@@ -189,11 +186,10 @@ final class MetadataRestore {
   private static String nameOf(ClientQuotaEntity entity) {
     return new TreeMap<>(entity.entries())
         .entrySet().stream()
-            .map(
-                one ->
-                    one.getValue() == null
-                        ? "default " + one.getKey()
-                        : one.getKey() + " " + one.getValue())
+            .map(one ->
+                one.getValue() == null
+                    ? "default " + one.getKey()
+                    : one.getKey() + " " + one.getValue())
             .collect(Collectors.joining(", "));
   }
 
@@ -268,17 +264,14 @@ final class MetadataRestore {
 
   private void alterQuotas(boolean validatesOnly) throws ClusterException, InterruptedException {
     List<ClientQuotaAlteration> alterations = new ArrayList<>();
-    quotas.forEach(
-        (entity, changes) ->
-            alterations.add(
-                new ClientQuotaAlteration(
-                    entity,
-                    changes.stream()
-                        .map(
-                            one ->
-                                new ClientQuotaAlteration.Op(
-                                    one.key(), Double.valueOf(one.newValue())))
-                        .toList())));
+    quotas.forEach((entity, changes) ->
+        alterations.add(
+            new ClientQuotaAlteration(
+                entity,
+                changes.stream()
+                    .map(one ->
+                        new ClientQuotaAlteration.Op(one.key(), Double.valueOf(one.newValue())))
+                    .toList())));
     var options = new AlterClientQuotasOptions().validateOnly(validatesOnly);
     for (var some : ClusterAccess.inRequests(alterations)) {
       cluster.retries.call(

@@ -155,10 +155,8 @@ public record OnlineRestore(
         .topicsWithoutCopy()
         .forEach(one -> omitted.add("the topic " + one + ", which the backup could not read"));
     plan.leftOut()
-        .forEach(
-            one ->
-                omitted.add(
-                    "the topic " + one + ", since the cluster is in use; see --topic " + one));
+        .forEach(one ->
+            omitted.add("the topic " + one + ", since the cluster is in use; see --topic " + one));
     omitted.forEach(one -> System.out.println("Not restored: " + TextTable.escape(one) + "."));
     if (!early.isEmpty()) {
       warn(

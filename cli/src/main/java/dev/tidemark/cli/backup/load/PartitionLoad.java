@@ -60,7 +60,7 @@ final class PartitionLoad {
     while (writtenOffset < saved.endOffset()) {
       nextOffset = writtenOffset;
       pending.clear();
-      boolean unused = addChunks(uncommitted) && skipTo(saved.endOffset()) && flush();
+      boolean _ = addChunks(uncommitted) && skipTo(saved.endOffset()) && flush();
     }
   }
 

@@ -84,7 +84,7 @@ record PermissionProbe(ClusterAccess cluster, Leaders leaders) {
           try {
             return leaders.call(cluster.calls.preferred(), request, version);
           } catch (IOException e) {
-            var unused = cluster.calls.brokers(); // prefers one that responds
+            var _ = cluster.calls.brokers(); // prefers one that responds
             throw e;
           }
         });

@@ -51,18 +51,16 @@ final class RecordsRestore {
         SavedTopic.Partition saved = state.topic().copyOf(partition);
         long fromOffset = state.endOffsets().getOrDefault(partition, 0L);
         progress.expect(Chunk.bytesOf(Uncommitted.chunksAfter(saved, fromOffset)));
-        tasks.add(
-            unused -> {
-              try {
-                keep(
-                    partition,
-                    Uncommitted.in(filesOf(state.topic(), partition), saved, fromOffset, progress));
-              } catch (DamagedFileException e) {
-                damaged.put(
-                    e, new TopicPartition(state.topic().saved().name(), partition.partition()));
-                throw e;
-              }
-            });
+        tasks.add(_ -> {
+          try {
+            keep(
+                partition,
+                Uncommitted.in(filesOf(state.topic(), partition), saved, fromOffset, progress));
+          } catch (DamagedFileException e) {
+            damaged.put(e, new TopicPartition(state.topic().saved().name(), partition.partition()));
+            throw e;
+          }
+        });
       }
     }
     try {
@@ -90,12 +88,11 @@ final class RecordsRestore {
       progress.expect(topic.saved().bytes());
       for (TopicPartition partition : topic.partitions()) {
         SavedTopic.Partition saved = topic.copyOf(partition);
-        tasks.add(
-            leaders -> {
-              var target = new LeaderTarget(leaders, cluster.retries, partition, topic.restoreId());
-              new PartitionLoad(filesOf(topic, partition), saved, target, progress)
-                  .run(verified.remove(partition));
-            });
+        tasks.add(leaders -> {
+          var target = new LeaderTarget(leaders, cluster.retries, partition, topic.restoreId());
+          new PartitionLoad(filesOf(topic, partition), saved, target, progress)
+              .run(verified.remove(partition));
+        });
         if (saved.startOffset() > 0) {
           starts.put(partition, RecordsToDelete.beforeOffset(saved.startOffset()));
         }

@@ -47,10 +47,8 @@ record TopicReaders(ClusterAccess cluster, RestoreOptions options, PlanText text
                     topic.saved().name(),
                     missing.stream()
                         .map(MetadataRestore::adding)
-                        .map(
-                            one ->
-                                "%s on %s for %s"
-                                    .formatted(one.newValue(), one.resource(), one.key()))
+                        .map(one ->
+                            "%s on %s for %s".formatted(one.newValue(), one.resource(), one.key()))
                         .sorted()
                         .collect(Collectors.joining(", "))));
       }

@@ -71,28 +71,27 @@ final class CoordinatorState {
   Map<String, List<SavedTopic.GroupOffset>> offsetsIn(Map<String, Uuid> topicIds) {
     Map<TopicPartition, List<Long>> producers = committedProducers();
     Map<String, List<SavedTopic.GroupOffset>> byTopic = new HashMap<>();
-    offsets.forEach(
-        (index, partition) -> {
-          var own = new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, index);
-          for (OffsetsReplay.Commit commit :
-              partition.state().offsets(producers.getOrDefault(own, List.of()))) {
-            Uuid id = topicIds.get(commit.key().topic());
-            if (id != null
-                && commit.isFor(id)
-                && commit.offset() >= 0
-                && !GroupOffsets.belongsToLink(commit.key().group())) {
-              byTopic
-                  .computeIfAbsent(commit.key().topic(), any -> new ArrayList<>())
-                  .add(
-                      new SavedTopic.GroupOffset(
-                          commit.key().group(),
-                          false,
-                          commit.key().partition(),
-                          commit.offset(),
-                          commit.metadata()));
-            }
-          }
-        });
+    offsets.forEach((index, partition) -> {
+      var own = new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, index);
+      for (OffsetsReplay.Commit commit :
+          partition.state().offsets(producers.getOrDefault(own, List.of()))) {
+        Uuid id = topicIds.get(commit.key().topic());
+        if (id != null
+            && commit.isFor(id)
+            && commit.offset() >= 0
+            && !GroupOffsets.belongsToLink(commit.key().group())) {
+          byTopic
+              .computeIfAbsent(commit.key().topic(), any -> new ArrayList<>())
+              .add(
+                  new SavedTopic.GroupOffset(
+                      commit.key().group(),
+                      false,
+                      commit.key().partition(),
+                      commit.offset(),
+                      commit.metadata()));
+        }
+      }
+    });
     return byTopic;
   }
 }

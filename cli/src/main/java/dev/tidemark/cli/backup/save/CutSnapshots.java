@@ -138,7 +138,7 @@ final class CutSnapshots implements AutoCloseable {
       finish.update(
           cluster.retries.call(
               "describe the topics", () -> cluster.describe(finish.changedTopics())));
-      boolean unused = addInternalTopics();
+      boolean _ = addInternalTopics();
       finish.copyKnown();
     }
     var last = new CutRequest(CutRequest.Step.FINISH, cutId, finish.compacted());

@@ -138,15 +138,14 @@ final class LogRanges implements AutoCloseable {
         .filter(broker -> !broker.isFenced())
         .flatMap(broker -> HiddenTopics.logDirs(cluster.calls, broker).stream())
         .flatMap(logDir -> logDir.topics().stream())
-        .forEach(
-            topic -> {
-              for (var one : topic.partitions()) {
-                sizes.merge(
-                    new TopicPartition(topic.name(), one.partitionIndex()),
-                    one.partitionSize(),
-                    Math::max);
-              }
-            });
+        .forEach(topic -> {
+          for (var one : topic.partitions()) {
+            sizes.merge(
+                new TopicPartition(topic.name(), one.partitionIndex()),
+                one.partitionSize(),
+                Math::max);
+          }
+        });
     List<TopicFacts> tiered = topics.stream().filter(TopicFacts::isTiered).toList();
     if (!tiered.isEmpty()) {
       cluster

@@ -130,12 +130,11 @@ record MetadataBackup(ClusterAccess cluster) {
           .listPartitionReassignments(options)
           .reassignments()
           .get()
-          .forEach(
-              (partition, move) ->
-                  factors.merge(
-                      partition.topic(),
-                      move.replicas().size() - move.removingReplicas().size(),
-                      Math::min));
+          .forEach((partition, move) ->
+              factors.merge(
+                  partition.topic(),
+                  move.replicas().size() - move.removingReplicas().size(),
+                  Math::min));
     } catch (ExecutionException e) {
       // This needs an active controller. Without one, a backup with too high a factor is better
       // than none.

@@ -54,7 +54,7 @@ public final class OnlineBackup {
     try (ClusterCopy copy =
         new ClusterCopy(cluster, directory, options, Map.copyOf(previousById))) {
       copy.refresh();
-      SavedCluster unused = new MetadataBackup(cluster).read(); // a denial shows before the copy
+      SavedCluster _ = new MetadataBackup(cluster).read(); // a denial shows before the copy
       directory.prune(true);
       return save(clusterId, copy, snapshot(copy));
     }

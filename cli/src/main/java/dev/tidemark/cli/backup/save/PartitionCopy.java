@@ -134,7 +134,7 @@ final class PartitionCopy {
       if (hasLeader && read.batches().isEmpty()) {
         startOverAt(Math.max(read.logStartOffset(), nextOffset + 1));
       } else if (hasLeader) {
-        boolean unused = take(read, cut.endOffset(), progress);
+        boolean _ = take(read, cut.endOffset(), progress);
       }
     }
     sink.pause(true);

@@ -166,11 +166,10 @@ final class TopicCopy implements CopiedTopic, AutoCloseable {
     Map<String, String> configs = new TreeMap<>(topic.configs());
     configs
         .keySet()
-        .removeIf(
-            key ->
-                !topic.explicitKeys().contains(key)
-                    || !MetadataBackup.isPortable(key)
-                    || key.equals(RestoreField.CONFIG));
+        .removeIf(key ->
+            !topic.explicitKeys().contains(key)
+                || !MetadataBackup.isPortable(key)
+                || key.equals(RestoreField.CONFIG));
     Map<String, String> defaults = new TreeMap<>(topic.configs());
     defaults
         .keySet()

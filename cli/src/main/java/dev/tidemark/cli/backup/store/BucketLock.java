@@ -67,7 +67,7 @@ final class BucketLock implements AutoCloseable {
       throw e;
     }
     long intervalMs = expiry.toMillis() / RENEWALS_PER_EXPIRY;
-    var unused =
+    var _ =
         lock.thread.scheduleWithFixedDelay(
             lock::renew, intervalMs, intervalMs, TimeUnit.MILLISECONDS);
     return lock;
@@ -80,9 +80,8 @@ final class BucketLock implements AutoCloseable {
         all.stream()
             .filter(entry -> entry.key().equals(key))
             .findAny()
-            .orElseThrow(
-                () ->
-                    new IOException("the store does not list " + key + ", which it has accepted"));
+            .orElseThrow(() ->
+                new IOException("the store does not list " + key + ", which it has accepted"));
     for (Entry other : all) {
       if (!other.equals(own) && other.key().matches(FOLDER + "[a-z]+-[0-9a-f-]{36}")) {
         (own.modifiedMs() - other.modifiedMs() < expiry.toMillis() ? live : expired).add(other);
@@ -126,7 +125,7 @@ final class BucketLock implements AutoCloseable {
   void repeat(BucketTasks.Task task) {
     this.chore = task;
     long intervalMs = expiry.toMillis();
-    var unused =
+    var _ =
         thread.scheduleWithFixedDelay(
             () -> {
               try {
@@ -145,15 +144,14 @@ final class BucketLock implements AutoCloseable {
   public void close() {
     boolean wasInterrupted = Thread.interrupted();
     var deletion =
-        thread.submit(
-            () -> {
-              try {
-                chore.run();
-              } finally {
-                store.delete(key);
-              }
-              return true;
-            });
+        thread.submit(() -> {
+          try {
+            chore.run();
+          } finally {
+            store.delete(key);
+          }
+          return true;
+        });
     thread.shutdown();
     try {
       deletion.get(FAREWELL_MS, TimeUnit.MILLISECONDS);

@@ -38,21 +38,20 @@ final class BucketTasks implements AutoCloseable {
     int share = (int) Math.min(MAX_BYTES, Math.max(bytes, MAX_BYTES / THREADS));
     acquire(share);
     CompletableFuture<Boolean> done = new CompletableFuture<>();
-    threads.execute(
-        () -> {
-          try {
-            task.run();
-            done.complete(true);
-          } catch (IOException e) {
-            failure = e;
-            done.completeExceptionally(e);
-          } catch (RuntimeException | Error e) {
-            failure = new IOException(e);
-            done.completeExceptionally(e);
-          } finally {
-            room.release(share);
-          }
-        });
+    threads.execute(() -> {
+      try {
+        task.run();
+        done.complete(true);
+      } catch (IOException e) {
+        failure = e;
+        done.completeExceptionally(e);
+      } catch (RuntimeException | Error e) {
+        failure = new IOException(e);
+        done.completeExceptionally(e);
+      } finally {
+        room.release(share);
+      }
+    });
     return done;
   }
 

@@ -97,7 +97,7 @@ final class BucketUploads implements Closeable {
   /** Deletes in parallel, and asks {@code guard} before each request. */
   void delete(List<String> keys, BucketTasks.Task guard) throws IOException {
     for (String key : keys) {
-      var unused =
+      var _ =
           tasks.submit(
               0,
               () -> {

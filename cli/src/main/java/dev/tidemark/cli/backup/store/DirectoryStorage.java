@@ -99,7 +99,7 @@ final class DirectoryStorage implements Storage {
     Path file = root.resolve(LOCK_FILE);
     FileChannel lock = Files.exists(file) ? FileChannel.open(file) : null;
     if (lock != null) {
-      FileLock unused = lock.lock(READERS_BYTE, 1, true);
+      FileLock _ = lock.lock(READERS_BYTE, 1, true);
     }
     return new DirectoryStorage(root, lock);
   }

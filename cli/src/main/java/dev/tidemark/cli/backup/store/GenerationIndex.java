@@ -52,12 +52,11 @@ final class GenerationIndex {
     generations.put(number, new Known(file, History.Summary.of(number, generation)));
     generation
         .files()
-        .forEach(
-            name -> {
-              int[] span = spans.computeIfAbsent(name, any -> new int[] {number, number});
-              span[0] = Math.min(span[0], number);
-              span[1] = Math.max(span[1], number);
-            });
+        .forEach(name -> {
+          int[] span = spans.computeIfAbsent(name, any -> new int[] {number, number});
+          span[0] = Math.min(span[0], number);
+          span[1] = Math.max(span[1], number);
+        });
   }
 
   void remove(int number) {

@@ -86,7 +86,7 @@ public final class ClusterAccess implements AutoCloseable {
    */
   private static ClusterCalls connect(BootstrapOptions bootstrap, Retries retries)
       throws CommandException, ClusterException, InterruptedException {
-    ClusterCalls unused = bootstrap.calls(); // fails at once if none responds
+    ClusterCalls _ = bootstrap.calls(); // fails at once if none responds
     return retries.call(
         "list the brokers",
         () -> {
@@ -182,7 +182,7 @@ public final class ClusterAccess implements AutoCloseable {
     CompletionService<Boolean> results = new ExecutorCompletionService<>(threads);
     try {
       for (int i = 0; i < workers; i++) {
-        var unused = results.submit(() -> drain(queue));
+        var _ = results.submit(() -> drain(queue));
       }
       for (int i = 0; i < workers; i++) {
         results.take().get();

@@ -67,14 +67,13 @@ class PartitionCopyTest {
     List<ByteBuffer> batches =
         log.tailMap(offset).entrySet().stream()
             .limit(offset < startOffset ? 0 : 1)
-            .map(
-                one ->
-                    MemoryRecords.withRecords(
-                            one.getKey(),
-                            Compression.NONE,
-                            one.getValue(),
-                            new SimpleRecord(new byte[1]))
-                        .buffer())
+            .map(one ->
+                MemoryRecords.withRecords(
+                        one.getKey(),
+                        Compression.NONE,
+                        one.getValue(),
+                        new SimpleRecord(new byte[1]))
+                    .buffer())
             .toList();
     return new LogSource.Read(epoch, startOffset, log.lastKey() + 1, batches);
   }

@@ -67,12 +67,11 @@ class BucketFaultsTest {
     for (int requests = 0; left.get() < 0; requests++) {
       startWithTwoGenerations();
       left.set(requests);
-      tryBackUp(
-          request -> {
-            if (left.getAndDecrement() <= 0) {
-              throw new IOException("killed");
-            }
-          });
+      tryBackUp(request -> {
+        if (left.getAndDecrement() <= 0) {
+          throw new IOException("killed");
+        }
+      });
       outcomes.add(requireIntact());
       requireNextRunCleansUp();
     }
@@ -90,14 +89,13 @@ class BucketFaultsTest {
       ofOthers.clear();
       AtomicInteger left = new AtomicInteger(requests);
       outcomes.add(
-          tryBackUp(
-              request -> {
-                synchronized (left) {
-                  if (left.getAndDecrement() == 0) {
-                    ofOthers.addAll(overtake(others));
-                  }
-                }
-              }));
+          tryBackUp(request -> {
+            synchronized (left) {
+              if (left.getAndDecrement() == 0) {
+                ofOthers.addAll(overtake(others));
+              }
+            }
+          }));
       List<Integer> after = requireIntact();
       assertThat(ofOthers.stream().limit(1)).as("after %d requests", requests).isSubsetOf(after);
       requireNextRunCleansUp();

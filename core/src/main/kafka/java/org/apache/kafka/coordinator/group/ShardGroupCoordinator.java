@@ -110,10 +110,9 @@ public final class ShardGroupCoordinator {
             .withEventProcessor(environment.processor())
             .withPartitionWriter(ports.writer())
             .withLoader(ports.loader())
-            .withCoordinatorShardBuilderSupplier(
-                () ->
-                    new GroupCoordinatorShard.Builder(config, groupConfigs)
-                        .withAuthorizerPlugin(ports.authorizer()))
+            .withCoordinatorShardBuilderSupplier(() ->
+                new GroupCoordinatorShard.Builder(config, groupConfigs)
+                    .withAuthorizerPlugin(ports.authorizer()))
             .withWriteTimeout(Duration.ofMillis(config.offsetCommitTimeoutMs()))
             .withCoordinatorRuntimeMetrics(environment.runtimeMetrics())
             .withCoordinatorMetrics(environment.metrics())
@@ -176,7 +175,7 @@ public final class ShardGroupCoordinator {
    * become a consumer group yet; {@code onFailure} then gets a retriable error.
    */
   public void whenConvertible(String groupId, Runnable join, Consumer<Throwable> onFailure) {
-    var unused =
+    var _ =
         runtime
             .scheduleReadOperation(
                 "check-conversion",
@@ -189,12 +188,11 @@ public final class ShardGroupCoordinator {
                   join.run();
                   return true;
                 })
-            .whenComplete(
-                (joined, failure) -> {
-                  if (failure != null) {
-                    onFailure.accept(failure);
-                  }
-                });
+            .whenComplete((joined, failure) -> {
+              if (failure != null) {
+                onFailure.accept(failure);
+              }
+            });
   }
 
   /**
@@ -210,31 +208,28 @@ public final class ShardGroupCoordinator {
                 Collectors.groupingBy(service::partitionFor, TreeMap::new, Collectors.toList()));
     List<CompletableFuture<DeletableGroupResultCollection>> parts =
         byPartition.values().stream()
-            .map(
-                ids ->
-                    runtime
-                        .scheduleWriteOperation(
-                            "delete-groups",
-                            partitionOf(ids.get(0)),
-                            shard ->
-                                shard.deleteGroups(
-                                    context,
-                                    ids.stream()
-                                        .filter(id -> !ShardInternals.isShareGroup(shard, id))
-                                        .toList()))
-                        .thenCompose(others -> deleteShareGroups(context, ids, others))
-                        .exceptionally(
-                            failure ->
-                                DeleteGroupsRequest.getErrorResultCollection(
-                                    ids, deletionError(ids, failure))))
+            .map(ids ->
+                runtime
+                    .scheduleWriteOperation(
+                        "delete-groups",
+                        partitionOf(ids.get(0)),
+                        shard ->
+                            shard.deleteGroups(
+                                context,
+                                ids.stream()
+                                    .filter(id -> !ShardInternals.isShareGroup(shard, id))
+                                    .toList()))
+                    .thenCompose(others -> deleteShareGroups(context, ids, others))
+                    .exceptionally(failure ->
+                        DeleteGroupsRequest.getErrorResultCollection(
+                            ids, deletionError(ids, failure))))
             .toList();
     return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
-        .thenApply(
-            done ->
-                parts.stream()
-                    .flatMap(part -> part.join().stream())
-                    .map(DeletableGroupResult::duplicate)
-                    .toList());
+        .thenApply(done ->
+            parts.stream()
+                .flatMap(part -> part.join().stream())
+                .map(DeletableGroupResult::duplicate)
+                .toList());
   }
 
   private CompletableFuture<DeletableGroupResultCollection> deleteShareGroups(
@@ -248,12 +243,11 @@ public final class ShardGroupCoordinator {
             .map(id -> service.deleteGroups(context, List.of(id), BufferSupplier.NO_CACHING))
             .toList();
     return CompletableFuture.allOf(deletions.toArray(CompletableFuture[]::new))
-        .thenApply(
-            done -> {
-              deletions.forEach(
-                  deletion -> deletion.join().forEach(one -> results.add(one.duplicate())));
-              return results;
-            });
+        .thenApply(done -> {
+          deletions.forEach(
+              deletion -> deletion.join().forEach(one -> results.add(one.duplicate())));
+          return results;
+        });
   }
 
   /** The partitions that a share group's members may be assigned, as committed. */
@@ -288,7 +282,7 @@ public final class ShardGroupCoordinator {
    * See {@link ShardInternals#restoreSessionTimeouts}. A partition that is not active needs none.
    */
   public void restoreSessionTimeouts(TopicPartition partition) {
-    var unused =
+    var _ =
         runtime.scheduleReadOperation(
             "restore-timeouts",
             partition,
@@ -329,17 +323,16 @@ public final class ShardGroupCoordinator {
       TopicPartition partition,
       CoordinatorRuntime.CoordinatorWriteOperation<GroupCoordinatorShard, Void, CoordinatorRecord>
           operation) {
-    var unused =
+    var _ =
         runtime
             .scheduleWriteOperation("on-topics-deleted", partition, operation)
-            .whenComplete(
-                (done, failure) -> {
-                  if (failure != null) {
-                    LOG.warn(
-                        "Offsets of deleted topics may stay in {} until it is loaded again: {}",
-                        partition,
-                        failure.getMessage());
-                  }
-                });
+            .whenComplete((done, failure) -> {
+              if (failure != null) {
+                LOG.warn(
+                    "Offsets of deleted topics may stay in {} until it is loaded again: {}",
+                    partition,
+                    failure.getMessage());
+              }
+            });
   }
 }

@@ -86,7 +86,7 @@ final class ShareAwareService extends GroupCoordinatorService {
       int partition = partitionFor(request.groupId());
       long leadMs = clockLeadMs();
       if (clockLeadsMs.merge(partition, leadMs, Math::max) - leadMs > MIN_CLOCK_STEP_MS) {
-        var unused =
+        var _ =
             runtime.scheduleReadOperation(
                 "follow-clock",
                 new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, partition),
@@ -135,20 +135,18 @@ final class ShareAwareService extends GroupCoordinatorService {
       InitializeShareGroupStateParameters request, AlterShareGroupOffsetsResponseData response) {
     String groupId = request.groupTopicPartitionData().groupId();
     return super.persisterInitialize(request, response)
-        .thenCompose(
-            result ->
-                initializedSharePartitions(groupId)
-                    .thenApply(initialized -> requireListed(result, initialized)));
+        .thenCompose(result ->
+            initializedSharePartitions(groupId)
+                .thenApply(initialized -> requireListed(result, initialized)));
   }
 
   private static TopicData<PartitionStateData> asSubscription(TopicData<PartitionStateData> topic) {
     return new TopicData<>(
         topic.topicId(),
         topic.partitions().stream()
-            .map(
-                one ->
-                    PartitionFactory.newPartitionStateData(
-                        one.partition(), ShardGroupCoordinator.SUBSCRIPTION_EPOCH, -1))
+            .map(one ->
+                PartitionFactory.newPartitionStateData(
+                    one.partition(), ShardGroupCoordinator.SUBSCRIPTION_EPOCH, -1))
             .toList());
   }
 

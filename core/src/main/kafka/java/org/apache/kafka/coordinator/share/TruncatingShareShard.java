@@ -155,13 +155,12 @@ public final class TruncatingShareShard extends ShareCoordinatorShard {
     List<PersisterStateBatch> batches =
         state.stateBatches().stream()
             .filter(one -> one.firstOffset() < endOffset)
-            .map(
-                one ->
-                    new PersisterStateBatch(
-                        one.firstOffset(),
-                        Math.min(one.lastOffset(), endOffset - 1),
-                        one.deliveryState(),
-                        one.deliveryCount()))
+            .map(one ->
+                new PersisterStateBatch(
+                    one.firstOffset(),
+                    Math.min(one.lastOffset(), endOffset - 1),
+                    one.deliveryState(),
+                    one.deliveryCount()))
             .toList();
     return state
         .builderSupplier()
@@ -174,10 +173,9 @@ public final class TruncatingShareShard extends ShareCoordinatorShard {
   /** The number of accepted or archived offsets in stored batches. */
   public static long finishedCount(List<PersisterStateBatch> batches) {
     return batches.stream()
-        .filter(
-            one ->
-                one.deliveryState() == RecordState.ACKNOWLEDGED.id()
-                    || one.deliveryState() == RecordState.ARCHIVED.id())
+        .filter(one ->
+            one.deliveryState() == RecordState.ACKNOWLEDGED.id()
+                || one.deliveryState() == RecordState.ARCHIVED.id())
         .mapToLong(one -> one.lastOffset() - one.firstOffset() + 1)
         .sum();
   }
