@@ -15,6 +15,15 @@ updates:
       libraries:
         patterns: ['*']
         update-types: [minor, patch]
+  - package-ecosystem: npm
+    directory: /.ci/node
+    schedule:
+      interval: monthly
+    ignore:
+      - dependency-name: uplot
+    groups:
+      tools:
+        patterns: ['*']
   - package-ecosystem: github-actions
     directory: /
     schedule:
