@@ -203,35 +203,24 @@ public final class TransactionRequests {
   }
 
   private static short errorCode(ApiMessage response) {
-    switch (response) {
-      case ProduceResponseData data -> {
-        return data.responses().iterator().next().partitionResponses().get(0).errorCode();
-      }
+    return switch (response) {
+      case ProduceResponseData data ->
+          data.responses().iterator().next().partitionResponses().get(0).errorCode();
       case AddPartitionsToTxnResponseData data -> {
         var topic = data.resultsByTopicV3AndBelow().iterator().next();
-        return topic.resultsByPartition().iterator().next().partitionErrorCode();
+        yield topic.resultsByPartition().iterator().next().partitionErrorCode();
       }
-      case TxnOffsetCommitResponseData data -> {
-        return data.topics().get(0).partitions().get(0).errorCode();
-      }
+      case TxnOffsetCommitResponseData data -> data.topics().get(0).partitions().get(0).errorCode();
       case OffsetFetchResponseData data -> {
         var group = data.groups().get(0);
-        return group.errorCode() != 0
+        yield group.errorCode() != 0
             ? group.errorCode()
             : group.topics().get(0).partitions().get(0).errorCode();
       }
-      case AddOffsetsToTxnResponseData data -> {
-        return data.errorCode();
-      }
-      case InitProducerIdResponseData data -> {
-        return data.errorCode();
-      }
-      case FindCoordinatorResponseData data -> {
-        return data.errorCode();
-      }
-      default -> {
-        return ((EndTxnResponseData) response).errorCode();
-      }
-    }
+      case AddOffsetsToTxnResponseData data -> data.errorCode();
+      case InitProducerIdResponseData data -> data.errorCode();
+      case FindCoordinatorResponseData data -> data.errorCode();
+      default -> ((EndTxnResponseData) response).errorCode();
+    };
   }
 }

@@ -99,23 +99,18 @@ final class ContractClient {
   }
 
   private static String describe(RecordResult result) {
-    switch (result) {
+    return switch (result) {
       case RecordResult.Served served -> {
         List<StoredRecord> records =
             StoredRecord.of(MemoryRecords.readableRecords(served.batches()));
-        return StateConditions.text(
+        yield StateConditions.text(
             new TopicClient.Read(Errors.NONE, served.highWatermark(), records, 0).values());
       }
-      case RecordResult.Redirect redirect -> {
-        return "a redirect to " + redirect.leaderId();
-      }
-      case RecordResult.TokenRejected rejected -> {
-        return rejected.verdict().error()
-            + (rejected.verdict() == TokenVerdict.LOST_FOR_NOW ? " for now" : "");
-      }
-      default -> {
-        return ((RecordResult.Rejected) result).error().name();
-      }
-    }
+      case RecordResult.Redirect redirect -> "a redirect to " + redirect.leaderId();
+      case RecordResult.TokenRejected rejected ->
+          rejected.verdict().error()
+              + (rejected.verdict() == TokenVerdict.LOST_FOR_NOW ? " for now" : "");
+      default -> ((RecordResult.Rejected) result).error().name();
+    };
   }
 }
