@@ -101,7 +101,8 @@
     <jar-plugin.version>3.5.1</jar-plugin.version>
     <assembly-plugin.version>3.8.0</assembly-plugin.version>
     <dependency-plugin.version>3.11.0</dependency-plugin.version>
-    <enforcer-plugin.version>3.8.0</enforcer-plugin.version>
+    <!-- It must run on the old Maven that it rejects. -->
+    <enforcer-plugin.version>3.6.3</enforcer-plugin.version>
     <exec-plugin.version>3.8.1</exec-plugin.version>
     <japicmp-plugin.version>1.1.0</japicmp-plugin.version>
     <cyclonedx-plugin.version>2.9.3</cyclonedx-plugin.version>

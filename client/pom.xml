@@ -46,4 +46,26 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!--
+      No class of ours runs on an older JDK, and its compiler only advises to remove them. So the build of
+      whoever depends on the client stops at a name that says what to do.
+    -->
+    <profile>
+      <id>jdk-too-old</id>
+      <activation>
+        <jdk>(,25)</jdk>
+        <!-- Not a negated name: Gradle activates every such profile and ignores the JDK. -->
+        <property><name>tidemark.toolchain</name><value>!true</value></property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.tidemark</groupId>
+          <artifactId>client-needs-jdk-25-or-newer-set-JAVA_HOME</artifactId>
+          <version>25</version>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -103,6 +103,12 @@ class CommandLineIT {
     try (var made = Files.list(cache.resolve("tidemark"))) {
       assertThat(made).singleElement().satisfies(archive -> assertThat(archive).isNotEmptyFile());
     }
+
+    for (String unfit : List.of("-Dcom.sun.management.jmxremote", "-XX:+UseZGC", "-Xshare:auto")) {
+      var withFlag = Map.of("XDG_CACHE_HOME", cache.toString(), "TIDEMARK_JVM_OPTS", unfit);
+      Ran without = Ran.of(installation.command(withFlag, "--version"), "").requireSuccess();
+      assertThat(without.err()).as(unfit).doesNotContain("[error]");
+    }
   }
 
   @Test

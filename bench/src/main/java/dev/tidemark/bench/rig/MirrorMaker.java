@@ -11,12 +11,7 @@ public final class MirrorMaker implements Copier {
   /** The latest release of connect-mirror that Maven resolves; it brings its own clients. */
   public static final String VERSION = "4.3.2";
 
-  /**
-   * It copies nothing but records, and is tuned for throughput: a task per core, and producer
-   * batches of 256 KiB instead of 16. The long session timeout outlasts a pause.
-   */
   private final Rig rig;
-
   private final Cluster target;
   private final Path log;
   private final Process process;
@@ -28,6 +23,8 @@ public final class MirrorMaker implements Copier {
     this.target = target;
     Path directory = rig.newDirectory("MirrorMaker");
     this.log = rig.log(directory.getFileName().toString());
+    // It copies nothing but records, and is tuned for throughput: a task per core, and producer
+    // batches of 256 KiB instead of 16. The long session timeout outlasts a pause.
     Path config =
         Files.writeString(
             directory.resolve("mm2.properties"),

@@ -63,7 +63,7 @@ final class ReusedClasses {
       try {
         instrumentation.redefineClasses(originals.toArray(ClassDefinition[]::new));
       } catch (UnsupportedOperationException e) {
-        // Java 17 rejects the second redefinition of some classes.
+        // The JVM may reject the second redefinition of some classes.
         classes = new PlantedClasses(emptyDirectory);
       }
     }
