@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 @Tag("limits")
 class ResourceLimitsIT {
   private static final String TOPIC = "t";
+  private static final String NO_NATIVE_SNAPPY = "-Dorg.xerial.snappy.tempdir=/nonexistent";
   private NodeUnderTest node;
   private Admin admin;
 
@@ -151,13 +152,20 @@ class ResourceLimitsIT {
   }
 
   @Test
+  void snappyWorksWithoutItsNativeLibrary() throws Exception {
+    start("", command -> command.environment().put("TIDEMARK_JVM_OPTS", NO_NATIVE_SNAPPY));
+    create(1, Map.of());
+
+    produce(1, "x".repeat(200), Map.of("compression.type", "snappy"));
+
+    assertThat(records()).singleElement().asString().endsWith("x".repeat(200));
+    assertThat(node.log()).contains("Failed to load the native library of snappy-java");
+  }
+
+  @Test
   void codecThatCannotLoadIsTheBrokersFaultAndRetriable() throws Exception {
-    start(
-        "",
-        command ->
-            command
-                .environment()
-                .put("TIDEMARK_JVM_OPTS", "-Dorg.xerial.snappy.tempdir=/nonexistent"));
+    String noFallback = NO_NATIVE_SNAPPY + " -Dorg.xerial.snappy.purejava=false";
+    start("", command -> command.environment().put("TIDEMARK_JVM_OPTS", noFallback));
     create(1, Map.of());
 
     assertThatThrownBy(() ->
