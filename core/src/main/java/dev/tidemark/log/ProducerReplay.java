@@ -97,6 +97,7 @@ final class ProducerReplay {
   void run(long endOffset) throws IOException {
     state.producers.clear();
     long from = loadSnapshot(Math.min(endOffset, firstRebuiltOffset(0)));
+    boolean lacksSnapshot = !state.snapshots.has(from);
     replayedEndOffset = from;
     long evictedOffset = evictedOffset(endOffset);
     if (evictedOffset >= 0) {
@@ -112,7 +113,28 @@ final class ProducerReplay {
       }
     }
     skipTo(endOffset);
+    if (lacksSnapshot) {
+      restoreDeletedBatches(endOffset);
+    }
     state.producers.expire(state.clock.expiryMs(), state.config().producerIdExpirationMs());
+  }
+
+  /**
+   * A producer of which only a marker is left would have to start again at sequence 0. A snapshot
+   * that is too new to start from still knows its batches, and no truncation can have changed those
+   * below the log start offset.
+   */
+  private void restoreDeletedBatches(long endOffset) throws IOException {
+    long startOffset = state.logStartOffset();
+    long offset = state.snapshots.newestAtOrBelow(endOffset);
+    while (startOffset > 0 && offset > state.segments.first().baseOffset()) {
+      List<ProducerWindow> windows = state.snapshots.load(offset);
+      if (windows != null) {
+        state.producers.restoreMissingBatches(windows, startOffset);
+        return;
+      }
+      offset = state.snapshots.newestAtOrBelow(offset - 1);
+    }
   }
 
   /**

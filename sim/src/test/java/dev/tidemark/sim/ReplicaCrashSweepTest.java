@@ -161,6 +161,13 @@ class ReplicaCrashSweepTest {
     assertThat(write).isPositive();
   }
 
+  /** The power fails while retention deletes the segment with the producer's last marker. */
+  @Test
+  void aProducerOfWhichOnlyAMarkerIsLeftKeepsItsSequence() throws IOException {
+    var sweep = new Sweep(Operation.DELETE_RECORDS, Operation.COMPACT, Role.LEADER, false, 648438);
+    assertThat(crashAt(sweep, 78)).isTrue();
+  }
+
   /** Returns false if the operation has fewer writes. The power then fails after its last. */
   private static boolean crashAt(Sweep sweep, int write) throws IOException {
     SweptReplica replica = new SweptReplica(sweep.seed, sweep.role, sweep.isSynced);

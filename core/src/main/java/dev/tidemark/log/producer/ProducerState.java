@@ -434,6 +434,19 @@ public final class ProducerState {
   }
 
   /**
+   * Gives each producer without batches those that a snapshot has for its epoch, if all of them are
+   * below the offset.
+   */
+  public void restoreMissingBatches(List<ProducerWindow> snapshot, long belowOffset) {
+    for (ProducerWindow known : snapshot) {
+      ProducerWindow window = producers.get(known.producerId());
+      if (window != null && lastOffset(known) < belowOffset) {
+        window.restoreMissingBatches(known);
+      }
+    }
+  }
+
+  /**
    * The wall-clock time at which the first producer without an open transaction expires, or {@code
    * MAX_VALUE}.
    */

@@ -223,6 +223,14 @@ public final class ProducerWindow {
     return batchCount > 0 && copy.batchCount == 0 ? null : copy;
   }
 
+  void restoreMissingBatches(ProducerWindow known) {
+    if (batchCount == 0 && epoch == known.epoch) {
+      for (int i = 0; i < known.batchCount; i++) {
+        restore(epoch, known.batches[i], lastTimestampMs, coordinatorEpoch, txnFirstOffset);
+      }
+    }
+  }
+
   ProducerEntry entry() {
     return new ProducerEntry(
         producerId, epoch, lastSequence(), lastTimestampMs, coordinatorEpoch, txnFirstOffset);
