@@ -91,6 +91,12 @@ class SimulationTest {
     assertHolds(new Layout(5, false, 3, 200), IS_LONG ? 20 : 2);
   }
 
+  /** A deposed leader repairs a lost segment from a compacted copy, and then diverges. */
+  @Test
+  void aLogThatDivergesBelowItsCompactionHorizonListsOnlyTheDivergedRecords() {
+    assertPasses(batchOf(USUAL), 87001886, "");
+  }
+
   @Test
   void aSeedGivesTheSameRunInEveryProcessAndOnEveryJdk() throws Exception {
     long hash = hashOf(SEED);

@@ -3,6 +3,7 @@ package dev.tidemark.sim.check;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.common.LogConfig;
 import dev.tidemark.log.epoch.EpochStart;
+import dev.tidemark.log.epoch.LeaderEpochs;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.losttail.LostTailEntry;
@@ -46,6 +47,8 @@ final class ReplicaTracker {
   private boolean differed;
   private List<Long> markerOffsets = List.of();
   private int latestEpoch = -1;
+  private LeaderEpochs epochs = new LeaderEpochs();
+  private long compactionHorizon;
 
   ReplicaTracker(
       ClusterNode node, HostedReplica replica, PartitionModel model, Violations violations) {
@@ -131,8 +134,10 @@ final class ReplicaTracker {
     }
     if (end != endOffset && log.epochs().latestEpoch() != latestEpoch) {
       latestEpoch = log.epochs().latestEpoch();
+      epochs = LeaderEpochs.of(log.epochs().epochStarts());
       markerOffsets = findEpochMarkers();
     }
+    compactionHorizon = log.manifest().loaded().compaction().mark().horizon();
     endOffset = end;
     startOffset = log.logStartOffset();
     differed = replica.marks().differs();
@@ -177,9 +182,7 @@ final class ReplicaTracker {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    long markers =
-        markerOffsets.stream().filter(one -> newEndOffset <= one && one < endOffset).count();
-    long records = endOffset - newEndOffset - markers;
+    long records = recordsFrom(newEndOffset);
     // A repair may truncate into compacted segments, which have fewer records than offsets.
     boolean isRepair = differed && model.committed.isCompacted();
     boolean isListed =
@@ -198,12 +201,31 @@ final class ReplicaTracker {
                         && endOffset <= one.endOffset()
                         && one.firstEpoch() <= latestEpoch
                         && latestEpoch <= one.lastEpoch());
+    isListed |= log.sizeInBytes() == 0 && listed.stream().anyMatch(this::isTailBelowHorizon);
     if (!isListed && records > 0 && log.failure() == null) {
       checks.violation(
           Invariant.LOST_TAIL_EXACT,
           "%s on node %d was truncated from %d to %d, but lists %s"
               .formatted(log.id(), nodeId, endOffset, newEndOffset, listed));
     }
+  }
+
+  /**
+   * A log that diverges below its compaction horizon is emptied, but lists only the diverged
+   * records. That is exact if the records before them are the committed ones.
+   */
+  private boolean isTailBelowHorizon(LostTailEntry tail) {
+    long before = tail.startOffset() - 1;
+    return tail.endOffset() == endOffset
+        && tail.startOffset() < compactionHorizon
+        && tail.records() == recordsFrom(tail.startOffset())
+        && before < model.committed.endOffset()
+        && epochs.epochForOffset(before) == model.committed.epochAt(before);
+  }
+
+  private long recordsFrom(long offset) {
+    long markers = markerOffsets.stream().filter(one -> offset <= one && one < endOffset).count();
+    return endOffset - offset - markers;
   }
 
   private void checkLeader(ClusterChecks checks, int nodeId, PartitionLeader currentLeader) {
