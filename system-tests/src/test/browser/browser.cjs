@@ -49,8 +49,20 @@ exports.withPage = async (url, test, options = {}) => {
 exports.userOf = (page) => ({
   /** @param {string} name */
   press: (name) => page.getByRole("button", { name, exact: true, disabled: false }).press("Enter"),
-  /** @param {string | RegExp} name */
-  follow: (name) => page.getByRole("link", { name, exact: true }).first().press("Enter"),
+  /**
+   * Returns when the link's page has opened. Until then, the next step could find a match on the old page.
+   * @param {string | RegExp} name
+   */
+  async follow(name) {
+    const link = page.getByRole("link", { name, exact: true }).first();
+    const leavesPage = await link.evaluate((one) => /** @type {HTMLAnchorElement} */ (one).href !== location.href);
+    const oldContent = await page
+      .locator("#page > *")
+      .first()
+      .evaluateHandle((first) => first);
+    await link.press("Enter");
+    if (leavesPage) await page.waitForFunction((content) => !content.isConnected, oldContent);
+  },
   /** @param {string} selector @param {string | RegExp} hasText */
   shows: (selector, hasText) => page.locator(selector).filter({ hasText, visible: true }).first().waitFor(),
 
