@@ -24,6 +24,7 @@ final class ProducerReplay {
   private final boolean fillsTxnIndexes;
   private boolean checksOrder = true;
   private long replayedEndOffset;
+  private long promotionMarkerOffset = -1;
   private AbortListener listener = txn -> {};
 
   /** Receives aborted transactions in marker order. */
@@ -127,7 +128,9 @@ final class ProducerReplay {
   private void restoreDeletedBatches(long endOffset) throws IOException {
     long startOffset = state.logStartOffset();
     long offset = state.snapshots.newestAtOrBelow(endOffset);
-    while (startOffset > 0 && offset > state.segments.first().baseOffset()) {
+    while (startOffset > 0
+        && offset > state.segments.first().baseOffset()
+        && !hasPromotionIn(offset, endOffset)) {
       List<ProducerWindow> windows = state.snapshots.load(offset);
       if (windows != null) {
         state.producers.restoreMissingBatches(windows, startOffset);
@@ -135,6 +138,12 @@ final class ProducerReplay {
       }
       offset = state.snapshots.newestAtOrBelow(offset - 1);
     }
+  }
+
+  /** Before a promotion, a producer id belongs to another cluster's producer. */
+  private boolean hasPromotionIn(long startOffset, long endOffset) {
+    return promotionMarkerOffset >= startOffset
+        || state.epochs().hasPromotionIn(startOffset, endOffset - 1);
   }
 
   /**
@@ -246,6 +255,7 @@ final class ProducerReplay {
     // Among a topic's batches, only a promotion marker has this header, so a damaged one counts.
     if (!scanner.crcMatches() || EpochMarker.isPromotion(scanner.header(), scanner.buffer())) {
       state.producers.onPromotion();
+      promotionMarkerOffset = scanner.header().baseOffset();
     }
   }
 

@@ -3,9 +3,13 @@ package dev.tidemark.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.log.common.AppendOrigin;
+import dev.tidemark.protocol.TopicLink;
+import dev.tidemark.protocol.batch.EpochMarker;
+import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compaction drops the batches below the log start offset, with their markers. */
 class MarkerBelowLogStartTest {
@@ -39,6 +43,58 @@ class MarkerBelowLogStartTest {
     PartitionLog reopened = fixture.open(new LogOpenOptions(false, 0, laterStart));
 
     assertThat(reopened.lastStableOffset(5)).isEqualTo(beginsAnother ? 4 : 5);
+  }
+
+  @Test
+  void aProducerOfWhichOnlyAMarkerIsLeftKeepsItsLastBatch() throws Exception {
+    PartitionLog reopened = recoverWithOnlyAMarker(logWithDeletedBatch(), 1);
+    long endOffset = reopened.logEndOffset();
+
+    reopened.append(firstBatch(), 1, AppendOrigin.CLIENT);
+
+    assertThat(reopened.logEndOffset()).as("the end after a duplicate").isEqualTo(endOffset);
+  }
+
+  /** Both clusters count producer ids from 0. A promotion shows in the epoch or in a marker. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aProducerDoesNotGetTheBatchesOfTheSourcesProducerWithItsId(boolean hasPromotionMarker)
+      throws Exception {
+    PartitionLog log = logWithDeletedBatch();
+    int epoch = 1 + (hasPromotionMarker ? 1 : TopicLink.PROMOTION_EPOCHS);
+    if (hasPromotionMarker) {
+      log.append(EpochMarker.ofPromotion(1, epoch), epoch, AppendOrigin.COORDINATOR);
+    }
+    PartitionLog reopened = recoverWithOnlyAMarker(log, epoch);
+    long endOffset = reopened.logEndOffset();
+
+    reopened.append(firstBatch(), epoch, AppendOrigin.CLIENT);
+
+    assertThat(reopened.logEndOffset()).isEqualTo(endOffset + 1);
+  }
+
+  /** Only the newest snapshot still knows the producer's batch. */
+  private PartitionLog logWithDeletedBatch() throws Exception {
+    fixture.settings = fixture.settings.withCompact(true);
+    PartitionLog log = fixture.open();
+    log.append(firstBatch(), 1, AppendOrigin.CLIENT);
+    log.append(
+        Batches.keyed(-1, 0, 0, false, fixture.clock.wallMs(), "b", "1"), 1, AppendOrigin.CLIENT);
+    log.retention().advanceLogStartOffset(1, 2);
+    fixture.compact(log);
+    return log;
+  }
+
+  private PartitionLog recoverWithOnlyAMarker(PartitionLog log, int epoch) throws Exception {
+    ByteBuffer abort = Batches.marker(PRODUCER_ID, 0, false, 0, fixture.clock.wallMs());
+    log.append(abort, epoch, AppendOrigin.COORDINATOR);
+    log.syncs().flushAndWait();
+    fixture.disk.processKill();
+    return fixture.open(new LogOpenOptions(false, 0, 1));
+  }
+
+  private ByteBuffer firstBatch() {
+    return Batches.keyed(PRODUCER_ID, 0, 0, false, fixture.clock.wallMs(), "a", "1");
   }
 
   @Test
