@@ -212,15 +212,22 @@ final class ReplicaTracker {
 
   /**
    * A log that diverges below its compaction horizon is emptied, but lists only the diverged
-   * records. That is exact if the records before them are the committed ones.
+   * records. That is exact if the log matches the committed one up to them, and no further.
    */
   private boolean isTailBelowHorizon(LostTailEntry tail) {
-    long before = tail.startOffset() - 1;
-    return tail.endOffset() == endOffset
-        && tail.startOffset() < compactionHorizon
-        && tail.records() == recordsFrom(tail.startOffset())
-        && before < model.committed.endOffset()
-        && epochs.epochForOffset(before) == model.committed.epochAt(before);
+    long first = tail.startOffset();
+    return first < compactionHorizon
+        && tail.endOffset() == endOffset
+        && tail.records() == recordsFrom(first)
+        && tail.firstEpoch() == epochs.epochForOffset(first)
+        && tail.lastEpoch() == epochs.epochForOffset(endOffset - 1)
+        && hadCommittedRecordAt(first - 1)
+        && !hadCommittedRecordAt(first);
+  }
+
+  private boolean hadCommittedRecordAt(long offset) {
+    return offset < model.committed.endOffset()
+        && epochs.epochForOffset(offset) == model.committed.epochAt(offset);
   }
 
   private long recordsFrom(long offset) {
