@@ -274,6 +274,19 @@ class LauncherIT {
     assertThat(flags.contains("-XX:MaxInlineLevel")).isEqualTo(heap.contains("-Xmx512m"));
   }
 
+  @ParameterizedTest
+  @CsvSource({"server, 25, true", "server, 26, false", "dev, 25, false"})
+  void aServerOnJava25IgnoresTheArchivesProfiles(String command, int version, boolean ignores)
+      throws Exception {
+    Path chosen = jdk("chosen", version);
+    executable(chosen.resolve("bin/java"), "echo \"$*\"");
+    executable(chosen.resolve("bin/javac"), "");
+
+    Ran ran = run(Map.of("JAVA_HOME", chosen.toString(), "TIDEMARK_ARCHIVE", "off"), command);
+
+    assertThat(ran.requireSuccess().out().contains("-XX:-AOTReplayTraining")).isEqualTo(ignores);
+  }
+
   private Ran run(Map<String, String> environment) throws Exception {
     return run(environment, "topic");
   }
