@@ -7,11 +7,13 @@ import dev.tidemark.log.common.LogRead;
 import dev.tidemark.log.epoch.LeaderEpochs;
 import dev.tidemark.log.manifest.LogEdit;
 import dev.tidemark.log.manifest.ReplicaManifest;
+import dev.tidemark.log.producer.ProducerWindow;
 import dev.tidemark.log.segment.BatchCursor;
 import dev.tidemark.log.segment.Segment;
 import dev.tidemark.log.segment.StoredBatchRules;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * The source side of one attempt to copy a log to another log directory while the log keeps
@@ -27,6 +29,9 @@ public final class CopySource {
   private final int truncations;
   private final ReplicaManifest atStart;
 
+  /** Compaction may have dropped these producers' batches, so that a replay misses them. */
+  private final List<ProducerWindow> producersBelowStart;
+
   /** Call on the log's shard. Does no I/O. */
   public CopySource(PartitionLog log) {
     this.log = log;
@@ -35,6 +40,10 @@ public final class CopySource {
     this.startOffset = state.logStartOffset();
     this.truncations = state.truncations();
     this.atStart = state.manifest.loaded();
+    this.producersBelowStart =
+        startOffset == 0
+            ? List.of()
+            : state.producers.below(startOffset, Integer.MAX_VALUE).sorted();
   }
 
   /** Empties the copy, and gives it the producer state as of the log start offset. */
@@ -70,6 +79,7 @@ public final class CopySource {
     }
     frozen.rewindView(offset);
     new ProducerReplay(frozen, false).run(offset);
+    frozen.producers.restoreMissingBatches(producersBelowStart, -1, startOffset);
     return frozen;
   }
 

@@ -115,17 +115,17 @@ final class ProducerReplay {
     }
     skipTo(endOffset);
     if (lacksSnapshot) {
-      restoreDeletedBatches(endOffset);
+      restoreDeletedBatches(evictedOffset, endOffset);
     }
     state.producers.expire(state.clock.expiryMs(), state.config().producerIdExpirationMs());
   }
 
   /**
-   * A producer of which only a marker is left would have to start again at sequence 0. A snapshot
-   * that is too new to start from still knows its batches, and no truncation can have changed those
-   * below the log start offset.
+   * Compaction drops even a producer's last batch if it is below the log start offset. A snapshot
+   * that is too new to start from still knows such batches, and no truncation can have changed
+   * them.
    */
-  private void restoreDeletedBatches(long endOffset) throws IOException {
+  private void restoreDeletedBatches(long evictedOffset, long endOffset) throws IOException {
     long startOffset = state.logStartOffset();
     long offset = state.snapshots.newestAtOrBelow(endOffset);
     while (startOffset > 0
@@ -133,7 +133,7 @@ final class ProducerReplay {
         && !hasPromotionIn(offset, endOffset)) {
       List<ProducerWindow> windows = state.snapshots.load(offset);
       if (windows != null) {
-        state.producers.restoreMissingBatches(windows, startOffset);
+        state.producers.restoreMissingBatches(windows, evictedOffset, startOffset);
         return;
       }
       offset = state.snapshots.newestAtOrBelow(offset - 1);

@@ -73,6 +73,64 @@ class MarkerBelowLogStartTest {
     assertThat(reopened.logEndOffset()).isEqualTo(endOffset + 1);
   }
 
+  /** An older segment that retention has not deleted yet may show an outdated sequence. */
+  @ParameterizedTest
+  @CsvSource({
+    "false, false, 0",
+    "false, true, 0",
+    "false, true, 1",
+    "true, false, 0",
+    "true, true, 0",
+    "true, true, 1"
+  })
+  void aProducerKeepsItsDeletedLastBatch(boolean moves, boolean hasOlderSegment, int epoch)
+      throws Exception {
+    fixture.settings = fixture.settings.withCompact(true);
+    PartitionLog log = fixture.open();
+    log.append(firstBatch(), 1, AppendOrigin.CLIENT);
+    if (hasOlderSegment) {
+      log.rolls().roll();
+    }
+    int sequence = epoch == 0 ? 1 : 0;
+    log.append(batch(epoch, sequence), 1, AppendOrigin.CLIENT);
+    log.append(
+        Batches.keyed(-1, 0, 0, false, fixture.clock.wallMs(), "b", "1"), 1, AppendOrigin.CLIENT);
+    log.retention().advanceLogStartOffset(2, 3);
+    fixture.compact(log);
+
+    PartitionLog after = moves ? move(log) : recover(log, 2);
+
+    after.append(batch(epoch, sequence), 1, AppendOrigin.CLIENT);
+    assertThat(after.logEndOffset()).as("the end after a duplicate").isEqualTo(3);
+    after.append(batch(epoch, sequence + 1), 1, AppendOrigin.CLIENT);
+    assertThat(after.logEndOffset()).isEqualTo(4);
+  }
+
+  @Test
+  void aProducerOfWhichOnlyAMarkerIsMovedKeepsItsSequence() throws Exception {
+    PartitionLog log = logWithDeletedBatch();
+    log.append(
+        Batches.marker(PRODUCER_ID, 0, false, 0, fixture.clock.wallMs()),
+        1,
+        AppendOrigin.COORDINATOR);
+    PartitionLog copy = move(log);
+
+    copy.append(batch(0, 1), 1, AppendOrigin.CLIENT);
+
+    assertThat(copy.logEndOffset()).isEqualTo(log.logEndOffset() + 1);
+  }
+
+  private static PartitionLog move(PartitionLog log) throws Exception {
+    PartitionLog copy = new LogFixture().open();
+    CopySource source = new CopySource(log);
+    source.start(copy);
+    while (copy.logEndOffset() < log.logEndOffset()) {
+      source.read(copy.logEndOffset(), 1 << 20).appendTo(copy);
+    }
+    source.finish(copy);
+    return copy;
+  }
+
   /** Only the newest snapshot still knows the producer's batch. */
   private PartitionLog logWithDeletedBatch() throws Exception {
     fixture.settings = fixture.settings.withCompact(true);
@@ -88,13 +146,21 @@ class MarkerBelowLogStartTest {
   private PartitionLog recoverWithOnlyAMarker(PartitionLog log, int epoch) throws Exception {
     ByteBuffer abort = Batches.marker(PRODUCER_ID, 0, false, 0, fixture.clock.wallMs());
     log.append(abort, epoch, AppendOrigin.COORDINATOR);
+    return recover(log, 1);
+  }
+
+  private PartitionLog recover(PartitionLog log, long startOffset) throws Exception {
     log.syncs().flushAndWait();
     fixture.disk.processKill();
-    return fixture.open(new LogOpenOptions(false, 0, 1));
+    return fixture.open(new LogOpenOptions(false, 0, startOffset));
   }
 
   private ByteBuffer firstBatch() {
-    return Batches.keyed(PRODUCER_ID, 0, 0, false, fixture.clock.wallMs(), "a", "1");
+    return batch(0, 0);
+  }
+
+  private ByteBuffer batch(int epoch, int sequence) {
+    return Batches.keyed(PRODUCER_ID, epoch, sequence, false, fixture.clock.wallMs(), "a", "1");
   }
 
   @Test

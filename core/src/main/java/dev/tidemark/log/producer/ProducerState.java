@@ -434,14 +434,21 @@ public final class ProducerState {
   }
 
   /**
-   * Gives each producer without batches those that a snapshot has for its epoch, if all of them are
-   * below the offset.
+   * Completes a replay that could not see all batches below the log start offset. Each producer
+   * whose last batch in a later state is below that offset, and newer than the replayed one, gets
+   * that state's batches. A producer that was evicted through {@code evictedOffset} stays unknown.
    */
-  public void restoreMissingBatches(List<ProducerWindow> snapshot, long belowOffset) {
-    for (ProducerWindow known : snapshot) {
+  public void restoreMissingBatches(
+      List<ProducerWindow> later, long evictedOffset, long logStartOffset) {
+    for (ProducerWindow known : later) {
       ProducerWindow window = producers.get(known.producerId());
-      if (window != null && lastOffset(known) < belowOffset) {
-        window.restoreMissingBatches(known);
+      long replayedOffset = window == null ? evictedOffset : lastOffset(window);
+      if (replayedOffset < lastOffset(known) && lastOffset(known) < logStartOffset) {
+        if (window == null) {
+          window = new ProducerWindow(known.producerId());
+          restore(window);
+        }
+        window.takeBatchesOf(known);
       }
     }
   }

@@ -223,11 +223,15 @@ public final class ProducerWindow {
     return batchCount > 0 && copy.batchCount == 0 ? null : copy;
   }
 
-  void restoreMissingBatches(ProducerWindow known) {
-    if (batchCount == 0 && epoch == known.epoch) {
-      for (int i = 0; i < known.batchCount; i++) {
-        restore(epoch, known.batches[i], lastTimestampMs, coordinatorEpoch, txnFirstOffset);
-      }
+  /** Does nothing if a marker has raised the epoch since. The open transaction is not copied. */
+  void takeBatchesOf(ProducerWindow known) {
+    if (epoch <= known.epoch) {
+      epoch = known.epoch;
+      batchCount = known.batchCount;
+      System.arraycopy(known.batches, 0, batches, 0, batchCount);
+      consecutiveRecords = known.consecutiveRecords;
+      lastTimestampMs = Math.max(lastTimestampMs, known.lastTimestampMs);
+      coordinatorEpoch = Math.max(coordinatorEpoch, known.coordinatorEpoch);
     }
   }
 

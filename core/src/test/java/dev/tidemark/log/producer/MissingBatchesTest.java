@@ -17,7 +17,7 @@ class MissingBatchesTest {
   void aProducerWithOnlyAMarkerGetsItsDeletedBatches() {
     replayed.restore(window(3));
 
-    replayed.restoreMissingBatches(List.of(window(3, 90, 110)), 150);
+    replayed.restoreMissingBatches(List.of(window(3, 90, 110)), -1, 150);
 
     assertThat(replayed.lastOffsetOf(PRODUCER)).isEqualTo(110);
   }
@@ -26,7 +26,7 @@ class MissingBatchesTest {
   void itGetsNoneIfTheLastMayHaveBeenTruncated() {
     replayed.restore(window(3));
 
-    replayed.restoreMissingBatches(List.of(window(3, 90, 150)), 150);
+    replayed.restoreMissingBatches(List.of(window(3, 90, 150)), -1, 150);
 
     assertThat(replayed.lastOffsetOf(PRODUCER)).isEqualTo(-1);
   }
@@ -35,19 +35,19 @@ class MissingBatchesTest {
   void aNewerEpochStillStartsAtSequenceZero() {
     replayed.restore(window(4));
 
-    replayed.restoreMissingBatches(List.of(window(3, 90)), 150);
+    replayed.restoreMissingBatches(List.of(window(3, 90)), -1, 150);
 
     assertThat(replayed.sorted()).extracting(ProducerWindow::epoch).containsExactly((short) 4);
     assertThat(replayed.lastOffsetOf(PRODUCER)).isEqualTo(-1);
   }
 
   @Test
-  void replayedBatchesStayAndAnUnknownProducerStaysUnknown() {
-    replayed.restoreMissingBatches(List.of(window(3, 90)), 150);
+  void replayedBatchesStayAndAnEvictedProducerStaysUnknown() {
+    replayed.restoreMissingBatches(List.of(window(3, 90)), 90, 150);
     assertThat(replayed.isEmpty()).isTrue();
 
     replayed.restore(window(3, 200));
-    replayed.restoreMissingBatches(List.of(window(3, 90)), 150);
+    replayed.restoreMissingBatches(List.of(window(3, 90)), -1, 150);
     assertThat(replayed.lastOffsetOf(PRODUCER)).isEqualTo(200);
   }
 
