@@ -28,10 +28,17 @@ stage() {
   record "$name" "$start" "$status"
 }
 
+# A failed test of real processes prints its nodes' logs after its cause, so the end of the output would not show it.
+print_failures() {
+  awk '/ <<< (FAILURE|ERROR)!$/ && failures++ < 5 { left = 12; sub(/^\[ERROR\]/, "== Failed:") }
+    left > 0 { left--; print substr($0, 1, 400) }' "$stage_log"
+}
+
 print_summary() {
   echo "== The slowest test classes, in seconds"
   sed -n 's/.*Tests run:.* Time elapsed: \([0-9]*\)[.,0-9]* s .*-- in \(.*\)/\1 \2/p' "$stage_log" |
     sort -rn | awk 'NR <= 10 { printf "%5d  %s\n", $1, $2 }'
+  print_failures
   rm -f "$stage_log"
   echo "== Stages, in minutes"
   printf '%s\n' ${stage_times[@]+"${stage_times[@]}"} "$(minutes "$SECONDS")  in all"
