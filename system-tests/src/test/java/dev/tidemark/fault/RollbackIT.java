@@ -116,7 +116,7 @@ class RollbackIT {
     for (ReturningNode node : nodes) {
       int id = node.node().id();
       if (id == killedId) {
-        node.node().kill();
+        node.kill();
       } else {
         node.node().stop();
       }
@@ -140,8 +140,11 @@ class RollbackIT {
       node.awaitUpgradedFormat();
     }
     ReturningNode first = nodes.get(0);
-    first.node().kill();
+    first.kill();
+    first.requireNoComplaint();
     first.requireRejectedByLastRelease();
+    first.tearLastWrite(FaultRun.TOPIC + "-0");
+    first.install(Installation.get());
     restarts.rejoin(first.node());
     jobs.assertOnlyNewJobsAreDelivered("at level 5");
     for (ReturningNode node : nodes) {

@@ -1,5 +1,6 @@
 package dev.tidemark.process;
 
+import static dev.tidemark.process.InterruptedWrites.PAGE_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.logdir.LogDirIdentity;
@@ -7,15 +8,20 @@ import dev.tidemark.server.fs.FileDirectory;
 import dev.tidemark.testing.Await;
 import dev.tidemark.testing.Ran;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * A node that changes between the last release and the current code. A release that misreads a file
@@ -55,11 +61,11 @@ public final class ReturningNode {
   /** Release 0.3.0 logs this error if its periodic check meets an ordinary election. */
   private static final String IN_ELECTION = "is offline: quorum commit needs the logs";
 
-  private static final Pattern REBUILT = Pattern.compile("damaged indexes of (.*\\.log) ");
-
   private final NodeUnderTest node;
   private int runStart;
   private String lastSnapshot = "";
+  private boolean isKilled;
+  private InterruptedWrites interrupted = InterruptedWrites.NONE;
 
   public ReturningNode(NodeUnderTest node) {
     this.node = node;
@@ -69,11 +75,39 @@ public final class ReturningNode {
     return node;
   }
 
+  /** Kills the node, so that its next run may report the writes that this interrupts. */
+  public void kill() throws InterruptedException {
+    node.kill();
+    isKilled = true;
+  }
+
+  /** Leaves a partition of the killed node as if the kill had come in the middle of an append. */
+  public void tearLastWrite(String partition) throws IOException {
+    Path dir = node.dataDir().resolve(partition);
+    Path segment =
+        dir.resolve(
+            new FileDirectory(dir)
+                .list().stream()
+                    .filter(name -> name.endsWith(".log"))
+                    .max(String::compareTo)
+                    .get());
+    ByteBuffer batch =
+        MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[PAGE_BYTES]))
+            .buffer();
+    int untilNextPage = PAGE_BYTES - (int) (Files.size(segment) % PAGE_BYTES);
+    // A segment that ends at a page boundary may be torn already.
+    if (untilNextPage < PAGE_BYTES) {
+      Files.write(segment, Utils.toArray(batch, 0, untilNextPage), StandardOpenOption.APPEND);
+    }
+  }
+
   /** Chooses the release for the next start of the stopped node. */
   public void install(Installation release) throws IOException {
     node.install(release);
     runStart = node.log().length();
     lastSnapshot = newestSnapshot();
+    interrupted = isKilled ? InterruptedWrites.in(node.dataDir()) : InterruptedWrites.NONE;
+    isKilled = false;
   }
 
   /** The node's output since {@link #install}. */
@@ -111,23 +145,16 @@ public final class ReturningNode {
   public void requireNoComplaint() throws IOException {
     boolean isLastRelease =
         log().contains("Tidemark " + PreviousRelease.last().version() + " starts");
-    String log = log();
-    assertThat(log.lines())
+    assertThat(log().lines())
         .as("complaints of node %d", node.id())
         .filteredOn(line -> COMPLAINT.matcher(line).find())
         .filteredOn(line -> !(isLastRelease && line.contains(CLOSED_LOG)))
         .filteredOn(line -> !(isLastRelease && line.contains(IN_ELECTION)))
-        .filteredOn(line -> !followsInterruptedCompaction(line, log))
+        .filteredOn(line -> !interrupted.explain(line))
         .isEmpty();
     assertThat(new FileDirectory(node.dataDir()).list())
         .as("replicas that node %d has set aside", node.id())
         .noneMatch(name -> name.endsWith("-damaged") || name.endsWith("-stray"));
-  }
-
-  /** After a kill in the middle of a swap, every release deletes that segment's indexes itself. */
-  private static boolean followsInterruptedCompaction(String line, String log) {
-    Matcher rebuilt = REBUILT.matcher(line);
-    return rebuilt.find() && log.contains("interrupted compaction: " + rebuilt.group(1) + ".swap");
   }
 
   /** Waits until the running node has applied {@code feature upgrade}. */

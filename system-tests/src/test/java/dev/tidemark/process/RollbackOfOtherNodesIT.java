@@ -60,7 +60,7 @@ class RollbackOfOtherNodesIT {
     run(current, "backup", "--to", backup);
     List<String> written = contents();
 
-    node.node().kill();
+    node.kill();
     node.requireKnownFiles();
     start(node, last);
     assertThat(contents()).isEqualTo(written);
