@@ -306,6 +306,12 @@ final class TwinTopic {
     if (offset >= idempotentEndOffset) {
       lastIdempotent = null; // no new replica need know a deleted batch, tiered or not
     }
+    if (batches.stream().anyMatch(one -> one.baseOffset() < offset && offset <= one.lastOffset())) {
+      // A new replica then starts without the earlier producers, as an untiered one does. If it has
+      // only a producer's marker, it rejects the next sequence, as Kafka does, and the client gets
+      // a new epoch.
+      producers.values().removeIf(one -> hasOnlyMarkersFrom(offset, one.producerId()));
+    }
     var request = AdminRequests.deleteRecords(name, 0, offset).setTimeoutMs(2_000);
     Function<DeleteRecordsResponseData, DeleteRecordsPartitionResult> first =
         response -> response.topics().iterator().next().partitions().iterator().next();
@@ -318,5 +324,13 @@ final class TwinTopic {
             DeleteRecordsResponseData.class);
     StoryChecks.requireEqual(
         "the low watermark of " + name, first.apply(response).lowWatermark(), offset);
+  }
+
+  private boolean hasOnlyMarkersFrom(long offset, long producerId) {
+    List<RecordBatch> kept =
+        batches.stream()
+            .filter(one -> one.producerId() == producerId && one.lastOffset() >= offset)
+            .toList();
+    return !kept.isEmpty() && kept.stream().allMatch(RecordBatch::isControlBatch);
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -17,5 +18,11 @@ class TieredHistoryTest {
   @MethodSource("seeds")
   void aTieredTopicAnswersAsItsUntieredTwin(long seed) throws IOException {
     assertThat(new TieredHistory(seed, null).run()).as("seed %d", seed).isEmpty();
+  }
+
+  /** DeleteRecords removes a producer's last batch but not its marker, and a new replica leads. */
+  @Test
+  void aProducerThatIsLeftWithOnlyAMarkerGoesOnInANewEpoch() throws IOException {
+    assertThat(new TieredHistory(88001088, null).run()).isEmpty();
   }
 }
