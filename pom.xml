@@ -134,6 +134,9 @@
     <tidemark.faults.seconds>30</tidemark.faults.seconds>
     <tidemark.test.classArchive>false</tidemark.test.classArchive>
     <tidemark.test.timeout>10 m</tidemark.test.timeout>
+    <!-- Failsafe ignores -DskipTests by itself. -->
+    <skipTests>false</skipTests>
+    <skipITs>${skipTests}</skipITs>
     <!-- Short test JVMs spend more on the optimizing compiler than it saves them. -->
     <tidemark.test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</tidemark.test.jvm>
     <!-- JVMs that share the test classes of core and sim: virtual time does not mind a neighbor. -->
