@@ -66,7 +66,7 @@
                 <data>
                   <type>directory</type>
                   <src>${distribution.target}/dist</src>
-                  <!-- A class archive fits one JDK and path, so the service makes its own. -->
+                  <!-- A class archive fits one JDK and path, so the package has none. -->
                   <excludes>bin/**,config/**,lib/*.aot</excludes>
                   <mapper><type>perm</type><prefix>/usr/share/tidemark</prefix></mapper>
                 </data>

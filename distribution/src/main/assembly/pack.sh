@@ -25,6 +25,6 @@ rm "$name.list"
 
 # An archive fits only one JDK, and no two are equal, so it stays out of the tarball.
 if [ "${TIDEMARK_ARCHIVE:-on}" != off ]; then
-  JAVA_HOME=$jdk dist/bin/tidemark --make-archive || echo "pack: no class archive was made; the first start tries again" >&2
+  JAVA_HOME=$jdk dist/bin/tidemark --make-archive || echo "pack: no class archive was made; 'dev' tries again" >&2
 fi
 touch built

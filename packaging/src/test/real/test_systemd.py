@@ -85,7 +85,8 @@ class SystemdTest(unittest.TestCase):
         )
         load.finish()
 
-        sh("dpkg --remove tidemark")
+        sh("touch /usr/share/tidemark/lib/tidemark-25.aot; dpkg --remove tidemark")
+        self.assertFalse((ROOT / "usr/share/tidemark").exists(), "with its archive")
         self.assertEqual(unit("ActiveState"), "inactive")
         self.assertTrue(ENABLED.is_symlink(), "for a reinstallation")
         sh("dpkg --purge tidemark")

@@ -87,6 +87,27 @@ class LauncherIT {
   }
 
   @Test
+  void aServerUsesAClassArchiveButNeverWaitsForOne() throws Exception {
+    for (String tool : List.of("mv", "rm", "rmdir")) {
+      Files.createSymbolicLink(tools.resolve(tool), programOf(tool));
+    }
+    executable(
+        jdk.resolve("bin/java"),
+        """
+        for flag; do case $flag in -XX:AOTCacheOutput=*) echo classes > "${flag#*=}" ;; esac; done
+        echo "$*"
+        """);
+    Map<String, String> environment = Map.of("JAVA_HOME", jdk.toString());
+
+    Ran first = run(environment, "server").requireSuccess();
+    assertThat(first.err()).doesNotContain("preparing fast starts");
+    assertThat(first.out()).doesNotContain("-XX:AOTCache=");
+
+    assertThat(run(environment, "format").requireSuccess().err()).contains("preparing fast starts");
+    assertThat(run(environment, "server").requireSuccess().out()).contains("-XX:AOTCache=");
+  }
+
+  @Test
   void aMissingPrerequisiteIsReportedWithTheRemedy() throws Exception {
     Map<String, String> environment = Map.of("JAVA_HOME", jdk.toString());
     Files.delete(jdk.resolve("bin/javac"));
