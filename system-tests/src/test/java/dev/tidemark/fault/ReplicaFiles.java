@@ -1,11 +1,16 @@
 package dev.tidemark.fault;
 
+import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.process.NodeUnderTest;
 import dev.tidemark.sim.check.StoredRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,15 +36,20 @@ record ReplicaFiles(int nodeId, ByteBuffer bytes) {
     try (Stream<Path> files = Files.list(folders.get(0))) {
       segments = files.filter(file -> file.toString().endsWith(".log")).sorted().toList();
     }
-    long size = 0;
-    for (Path segment : segments) {
-      size += Files.size(segment);
+    return new ReplicaFiles(node.id(), withoutFinalMarkers(concatenate(segments)));
+  }
+
+  /**
+   * Uses a mapped file, since a slow machine runs longer and then writes more than fits the heap.
+   */
+  private static ByteBuffer concatenate(List<Path> segments) throws IOException {
+    Path file = Files.createTempFile("tidemark-replica-", ".log");
+    try (FileChannel all = FileChannel.open(file, READ, WRITE, DELETE_ON_CLOSE)) {
+      for (Path segment : segments) {
+        Files.copy(segment, Channels.newOutputStream(all));
+      }
+      return all.map(FileChannel.MapMode.READ_ONLY, 0, all.size());
     }
-    ByteBuffer all = ByteBuffer.allocate(Math.toIntExact(size));
-    for (Path segment : segments) {
-      all.put(Files.readAllBytes(segment));
-    }
-    return new ReplicaFiles(node.id(), withoutFinalMarkers(all.flip()));
   }
 
   /** The nodes stop in turn, and each handover adds an epoch marker on those that still run. */
