@@ -91,6 +91,13 @@ class SimulationTest {
     assertHolds(new Layout(5, false, 3, 200), IS_LONG ? 20 : 2);
   }
 
+  /** A full disk takes only some batches of a voter's append, and then the power fails. */
+  @Test
+  void aVoterMayLoseTheBatchesOfAnAppendThatRanOutOfSpace() {
+    var plan = new Simulation.Plan(new Layout(3, true, 30, 200), 60);
+    assertPasses(batchOf(plan), 1980001, "--nodes 3 --partitions 30 --voters-apart");
+  }
+
   /** A deposed leader repairs a lost segment from a compacted copy, and then diverges. */
   @Test
   void aLogThatDivergesBelowItsCompactionHorizonListsOnlyTheDivergedRecords() {

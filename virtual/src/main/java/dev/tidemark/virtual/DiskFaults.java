@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +51,7 @@ public final class DiskFaults {
   }
 
   private final Set<String> failedPaths = new HashSet<>();
+  private final Set<String> outOfSpacePaths = new HashSet<>();
   private long changes;
   private long syncs;
   private int injections;
@@ -69,13 +71,22 @@ public final class DiskFaults {
   private Predicate<String> failingPaths = path -> false;
   private @Nullable String hangingPrefix;
 
-  /** Whether a change under this path prefix was made to fail since the last power loss. */
+  /**
+   * Whether a change under this path prefix was made to fail since the last power loss, or a file
+   * there has run out of space since its last sync.
+   */
   public boolean hasFailedUnder(String prefix) {
-    return failedPaths.stream().anyMatch(path -> path.startsWith(prefix));
+    return Stream.concat(failedPaths.stream(), outOfSpacePaths.stream())
+        .anyMatch(path -> path.startsWith(prefix));
+  }
+
+  void onOutOfSpace(String path) {
+    outOfSpacePaths.add(path);
   }
 
   void forgetFailed() {
     failedPaths.clear();
+    outOfSpacePaths.clear();
   }
 
   /** The number of changes so far. */
@@ -227,6 +238,7 @@ public final class DiskFaults {
         spendOnSync(0);
       }
       syncs++;
+      outOfSpacePaths.remove(path);
     }
     if (changes++ == powerOffAt) {
       powerOffAt = -1;

@@ -65,6 +65,9 @@ final class VirtualFile implements LogFile {
       int allowed = (int) Math.max(0, Math.min(part, source.remaining() - growth + free));
       source.limit(source.position() + allowed);
       inode.write(source, Math.toIntExact(position));
+      if (!fails) {
+        disk.faults().onOutOfSpace(path);
+      }
       throw new IOException(
           path + (fails ? ": input/output error (injected)" : ": no space left on device"));
     }
