@@ -91,8 +91,12 @@ class DockerTest(unittest.TestCase):
             {old} up -d
             timeout 120 sh -c 'until docker compose exec -T node-1 tidemark broker list -b node-1:19092 | grep -c serves | grep -q 3; do sleep 1; done'""")
         load = self.start_load()
+        # While all nodes stop, 0.3.0 may list no brokers, after which librdkafka never reconnects.
+        load.finish()
 
         sh(documented("start/packages.md", "Compose")[0])
 
-        load.finish()
         load.verify()
+        later = Load(CLIENT)
+        self.addCleanup(later.stop)
+        later.finish()

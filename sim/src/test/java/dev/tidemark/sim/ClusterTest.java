@@ -7,9 +7,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
+import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -90,6 +92,27 @@ class ClusterTest {
     cluster.awaitReady();
     assertThat(cluster.metadata(first, "after").topics().find("after").partitions()).hasSize(4);
     assertThat(cluster.failures()).isEmpty();
+  }
+
+  /** After a response without brokers, librdkafka never connects again. */
+  @Test
+  void theLastBrokerListsItselfUntilItsShutdownEnds() throws IOException {
+    SimulatedCluster cluster = started(5, List.of("controller", "broker"));
+    cluster.create(2, "t", 1, 1);
+    ClusterNode last = cluster.node(2);
+    List<SimulatedCluster.Sent> requests = new ArrayList<>();
+
+    last.stop();
+    for (int ms = 0; last.isRunning() && ms < 5_000; ms++) {
+      var allTopics = new MetadataRequestData().setTopics(null);
+      requests.add(cluster.send(2, ClusterNode.PORT, ApiKeys.METADATA, 12, allTopics));
+      cluster.scheduler.runForMs(1);
+    }
+
+    assertThat(requests.stream().map(one -> (MetadataResponseData) one.response()))
+        .filteredOn(Objects::nonNull)
+        .isNotEmpty()
+        .allSatisfy(response -> assertThat(response.brokers().find(2)).isNotNull());
   }
 
   @Test

@@ -187,7 +187,7 @@ final class MetadataResponseBuilder {
             .setClusterId(nodes.clusterId())
             .setControllerId(nodes.controllerId(listener))
             .setClusterAuthorizedOperations(AuthorizedOperations.cluster(clusterOperations));
-    for (ClusterNodes.BrokerNode broker : nodes.all(listener, false)) {
+    for (ClusterNodes.BrokerNode broker : listedBrokers()) {
       Node node = broker.node();
       response
           .brokers()
@@ -199,5 +199,18 @@ final class MetadataResponseBuilder {
                   .setRack(node.rack()));
     }
     return response;
+  }
+
+  /**
+   * The unfenced brokers, or else this one. The last broker still responds while it shuts down, and
+   * after a response without brokers, librdkafka never connects again.
+   */
+  private List<ClusterNodes.BrokerNode> listedBrokers() {
+    List<ClusterNodes.BrokerNode> unfenced = nodes.all(listener, false);
+    return unfenced.isEmpty()
+        ? nodes.all(listener, true).stream()
+            .filter(one -> one.node().id() == nodes.nodeId())
+            .toList()
+        : unfenced;
   }
 }
