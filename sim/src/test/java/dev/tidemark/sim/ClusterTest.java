@@ -94,11 +94,13 @@ class ClusterTest {
     assertThat(cluster.failures()).isEmpty();
   }
 
-  /** After a response without brokers, librdkafka never connects again. */
+  /** A client reconnects only to the brokers of its last response, and any may start first. */
   @Test
-  void theLastBrokerListsItselfUntilItsShutdownEnds() throws IOException {
-    SimulatedCluster cluster = started(5, List.of("controller", "broker"));
+  void theLastBrokerListsAllBrokersOnceItIsFenced() throws IOException {
+    SimulatedCluster cluster = started(5, List.of("controller", "broker", "broker"));
     cluster.create(2, "t", 1, 1);
+    cluster.node(3).stop();
+    cluster.await("the first shutdown", () -> !cluster.node(3).isRunning());
     ClusterNode last = cluster.node(2);
     List<SimulatedCluster.Sent> requests = new ArrayList<>();
 
@@ -109,10 +111,13 @@ class ClusterTest {
       cluster.scheduler.runForMs(1);
     }
 
-    assertThat(requests.stream().map(one -> (MetadataResponseData) one.response()))
-        .filteredOn(Objects::nonNull)
-        .isNotEmpty()
-        .allSatisfy(response -> assertThat(response.brokers().find(2)).isNotNull());
+    assertThat(
+            requests.stream()
+                .map(one -> (MetadataResponseData) one.response())
+                .filter(Objects::nonNull)
+                .map(response -> response.brokers().stream().map(one -> one.nodeId()).toList())
+                .distinct())
+        .containsExactly(List.of(2), List.of(2, 3));
   }
 
   @Test

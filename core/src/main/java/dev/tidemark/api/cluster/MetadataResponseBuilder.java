@@ -202,15 +202,11 @@ final class MetadataResponseBuilder {
   }
 
   /**
-   * The unfenced brokers, or else this one. The last broker still responds while it shuts down, and
-   * after a response without brokers, librdkafka never connects again.
+   * The unfenced brokers, or else all. The last broker still responds while it shuts down. After a
+   * response without brokers, librdkafka never connects again, and any broker may start first.
    */
   private List<ClusterNodes.BrokerNode> listedBrokers() {
     List<ClusterNodes.BrokerNode> unfenced = nodes.all(listener, false);
-    return unfenced.isEmpty()
-        ? nodes.all(listener, true).stream()
-            .filter(one -> one.node().id() == nodes.nodeId())
-            .toList()
-        : unfenced;
+    return unfenced.isEmpty() ? nodes.all(listener, true) : unfenced;
   }
 }
