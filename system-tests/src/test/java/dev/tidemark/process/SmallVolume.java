@@ -10,8 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A tmpfs volume of a few MiB that a test can fill and free. Mounting it needs root, as in CI;
- * otherwise the test is skipped with a message.
+ * An ext4 volume of a few MiB that a test can fill and free. Unlike a {@link LoopVolume}, it is
+ * mounted where this JVM and all its children see it, so the JVM must be in a private mount
+ * namespace. Otherwise a killed test would leave the mount on the machine.
  */
 final class SmallVolume implements AutoCloseable {
   private static final String FILLER = "filler";
@@ -23,27 +24,23 @@ final class SmallVolume implements AutoCloseable {
   }
 
   static SmallVolume mount(int mebibytes) throws Exception {
-    Needed.of(isRoot(), "root, for a small volume");
+    Needed.of(
+        Boolean.getBoolean("tidemark.private.mounts"),
+        "a private mount namespace, which .ci/slice makes when root runs it");
+    Needed.of(Files.isWritable(Path.of("/dev/loop-control")), "loop devices");
+    Needed.program("mkfs.ext4");
     Path root = Installation.get().newDirectory("volume");
-    Ran mount =
-        Ran.of(
-            new ProcessBuilder(
-                "mount",
-                "-t",
-                "tmpfs",
-                "-o",
-                "size=" + mebibytes + "m,mode=777",
-                "tmpfs",
-                root.toString()),
-            "");
-    assertThat(mount.exitCode())
-        .as("a small volume can be mounted (this takes root): %s", mount.err())
-        .isZero();
+    String image = root + ".image";
+    // Without a journal or reserved blocks, nearly all of the size is usable.
+    run("mkfs.ext4", "-q", "-b", "4096", "-m", "0", "-O", "^has_journal", image, mebibytes + "M");
+    run("mount", "-o", "loop", image, root.toString());
+    Files.delete(Path.of(image)); // The loop device keeps it until the volume is unmounted.
+    run("chmod", "777", root.toString());
     return new SmallVolume(root);
   }
 
-  private static boolean isRoot() throws IOException {
-    return Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
+  private static void run(String... command) throws IOException, InterruptedException {
+    Ran.of(new ProcessBuilder(command), "").requireSuccess();
   }
 
   Path root() {
@@ -71,7 +68,7 @@ final class SmallVolume implements AutoCloseable {
   }
 
   void remountReadOnly() throws Exception {
-    Ran.of(new ProcessBuilder("mount", "-o", "remount,ro", root.toString()), "").requireSuccess();
+    run("mount", "-o", "remount,ro", root.toString());
   }
 
   void free() throws IOException {
@@ -81,7 +78,7 @@ final class SmallVolume implements AutoCloseable {
   @Override
   public void close() throws IOException {
     try {
-      Ran.of(new ProcessBuilder("umount", "--lazy", root.toString()), "").requireSuccess();
+      run("umount", "--lazy", root.toString());
     } catch (InterruptedException e) {
       throw new IOException(e);
     }
