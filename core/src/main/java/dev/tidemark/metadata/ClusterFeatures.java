@@ -34,11 +34,14 @@ public final class ClusterFeatures {
   /** The level of tidemark.version that adds healing, and the throttle of moves. */
   public static final short HEALING_LEVEL = 4;
 
+  /** The level of tidemark.version from which no node runs release 0.3.0. */
+  public static final short UPGRADED_FORMAT_LEVEL = 5;
+
   /**
-   * The level of tidemark.version from which no node runs release 0.3.0. Below it any node may
+   * The level of tidemark.version from which no node runs release 0.4.0. Below it any node may
    * return to that release, so nothing may be stored or sent that it would misread.
    */
-  public static final short UPGRADED_FORMAT_LEVEL = 5;
+  public static final short CURRENT_FORMAT_LEVEL = 6;
 
   private static final short FIRST_LEVEL_WITH_TRANSACTIONS = 2;
   private static final short FIRST_LEVEL_WITH_COMPACTION_MARKS = 4;
@@ -162,6 +165,11 @@ public final class ClusterFeatures {
   /** Whether a node may store and send what release 0.3.0 would misread. */
   public static boolean hasUpgradedFormat(MetadataImage image) {
     return tidemarkLevel(image) >= UPGRADED_FORMAT_LEVEL;
+  }
+
+  /** Whether a node may store and send what release 0.4.0 would misread. */
+  public static boolean hasCurrentFormat(MetadataImage image) {
+    return tidemarkLevel(image) >= CURRENT_FORMAT_LEVEL;
   }
 
   /** Whether a broker's release knows compaction marks. That needs no finalized level. */

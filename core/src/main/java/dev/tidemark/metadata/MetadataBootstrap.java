@@ -23,7 +23,7 @@ public final class MetadataBootstrap {
   public static final String TIDEMARK_FEATURE = PrivateName.VERSION_FEATURE.text();
 
   /** The highest level of {@link #TIDEMARK_FEATURE} that this release supports. */
-  public static final short TIDEMARK_LEVEL = ClusterFeatures.UPGRADED_FORMAT_LEVEL;
+  public static final short TIDEMARK_LEVEL = ClusterFeatures.CURRENT_FORMAT_LEVEL;
 
   /** The default min ISR of a new cluster; capped by each partition's replication factor. */
   public static final String MIN_INSYNC_REPLICAS = "2";
