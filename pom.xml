@@ -4,7 +4,7 @@
 
   <groupId>dev.tidemark</groupId>
   <artifactId>tidemark</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <packaging>pom</packaging>
   <name>Tidemark</name>
   <description>A replicated log for the JVM that speaks the Kafka protocol</description>

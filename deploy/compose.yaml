@@ -3,7 +3,7 @@
 name: tidemark
 
 x-node: &node
-  image: tidemark:0.4.0
+  image: tidemark:0.5.0
   pull_policy: never
   restart: unless-stopped
   stop_grace_period: 2m

@@ -4,7 +4,7 @@
   <parent>
     <groupId>dev.tidemark</groupId>
     <artifactId>tidemark</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
   </parent>
   <artifactId>tidemark-distribution</artifactId>
   <packaging>pom</packaging>

@@ -6,7 +6,8 @@ enum Release {
   SECOND("0.1.0 (second)"),
   THIRD("0.2.0"),
   FOURTH("0.3.0"),
-  FIFTH("0.4.0");
+  FIFTH("0.4.0"),
+  SIXTH("0.5.0");
 
   final String label;
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SoftwareVersionField {
   /** This release. A test checks that it equals the build's version. */
-  public static final String CURRENT = "0.4.0";
+  public static final String CURRENT = "0.5.0";
 
   private SoftwareVersionField() {}
 
