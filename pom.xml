@@ -132,7 +132,6 @@
     <tidemark.power.cuts>3</tidemark.power.cuts>
     <tidemark.faults.runs>3</tidemark.faults.runs>
     <tidemark.faults.seconds>30</tidemark.faults.seconds>
-    <tidemark.test.classArchive>false</tidemark.test.classArchive>
     <tidemark.test.timeout>10 m</tidemark.test.timeout>
     <!-- Failsafe ignores -DskipTests by itself. -->
     <skipTests>false</skipTests>
@@ -611,7 +610,6 @@
         <tidemark.excludedTags>nightly</tidemark.excludedTags>
         <tidemark.slow.phase>integration-test</tidemark.slow.phase>
         <tidemark.races.phase>test</tidemark.races.phase>
-        <tidemark.test.classArchive>true</tidemark.test.classArchive>
       </properties>
     </profile>
     <profile>
@@ -635,7 +633,6 @@
         <tidemark.power.cuts>50</tidemark.power.cuts>
         <tidemark.faults.runs>20</tidemark.faults.runs>
         <tidemark.faults.seconds>60</tidemark.faults.seconds>
-        <tidemark.test.classArchive>true</tidemark.test.classArchive>
         <tidemark.test.timeout>120 m</tidemark.test.timeout>
         <tidemark.test.jvm>-XX:+UseSerialGC</tidemark.test.jvm>
       </properties>

@@ -10,6 +10,14 @@
   <packaging>pom</packaging>
   <name>Tidemark distribution</name>
 
+  <properties>
+    <!-- Set by .ci/slice if no file has changed since the last build. -->
+    <tidemark.dist.skip>false</tidemark.dist.skip>
+    <assembly.skipAssembly>${tidemark.dist.skip}</assembly.skipAssembly>
+    <exec.skip>${tidemark.dist.skip}</exec.skip>
+    <cyclonedx.skip>${tidemark.dist.skip}</cyclonedx.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.tidemark</groupId>
@@ -79,7 +87,7 @@
             </configuration>
           </execution>
           <execution>
-            <id>archive-and-pack</id>
+            <id>pack</id>
             <phase>package</phase>
             <goals><goal>exec</goal></goals>
             <configuration>
@@ -88,7 +96,6 @@
                 <argument>${project.basedir}/src/main/assembly/pack.sh</argument>
                 <argument>${project.build.directory}</argument>
                 <argument>${project.version}</argument>
-                <argument>${java.home}</argument>
               </arguments>
             </configuration>
           </execution>

@@ -141,10 +141,6 @@
             <user>1000:1000</user>
             <ports><port>9092</port></ports>
             <volumes><volume>/var/lib/tidemark</volume></volumes>
-            <environment>
-              <!-- Each new container would build it again. -->
-              <TIDEMARK_ARCHIVE>off</TIDEMARK_ARCHIVE>
-            </environment>
           </container>
           <extraDirectories>
             <paths>

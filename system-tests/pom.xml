@@ -159,7 +159,6 @@
             <junit.jupiter.execution.parallel.config.fixed.parallelism>2</junit.jupiter.execution.parallel.config.fixed.parallelism>
             <junit.jupiter.execution.parallel.config.fixed.max-pool-size>2</junit.jupiter.execution.parallel.config.fixed.max-pool-size>
             <tidemark.test.version>${project.version}</tidemark.test.version>
-            <tidemark.test.classArchive>${tidemark.test.classArchive}</tidemark.test.classArchive>
             <tidemark.power.cuts>${tidemark.power.cuts}</tidemark.power.cuts>
             <tidemark.faults.runs>${tidemark.faults.runs}</tidemark.faults.runs>
             <tidemark.faults.seconds>${tidemark.faults.seconds}</tidemark.faults.seconds>

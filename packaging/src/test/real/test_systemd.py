@@ -95,7 +95,6 @@ class SystemdTest(unittest.TestCase):
             f"{INSTALL}; echo TIDEMARK_FORMAT=true > /etc/default/tidemark; systemctl start tidemark"
         )
         await_ready()
-        self.assertNotIn("preparing fast starts", sh("journalctl -u tidemark"))
         load.verify()
 
     def assert_stays_failed(self, message: str) -> None:

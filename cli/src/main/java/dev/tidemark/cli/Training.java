@@ -33,9 +33,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * The training run for the JVM's class archive: starts brokers and clients once, so that their
- * classes are loaded. It runs when Tidemark is packaged, and once more for each different JDK that
- * it is used with. The archive also stores method profiles (JEP 515). {@code --load} sends enough
- * traffic to collect those profiles, so that later runs compile hot code early.
+ * classes are loaded. The archive also stores method profiles (JEP 515), so the run sends enough
+ * traffic to collect them. Only {@code tidemark --make-archive} runs it.
  */
 final class Training {
   private static final String TOPIC = "training";
@@ -59,13 +58,13 @@ final class Training {
 
   private Training() {}
 
-  /** Accepts {@code --load}. Exits with 1 on a failure or timeout. */
+  /** Exits with 1 on a failure or timeout. */
   public static void main(String[] args) {
     Thread watchdog = new Thread(Training::haltAtTimeout, "watch");
     watchdog.setDaemon(true);
     watchdog.start();
     try {
-      roundTrips(List.of(args).contains("--load"));
+      roundTrips();
       System.exit(ExitCodes.OK);
     } catch (Exception e) {
       System.err.println("tidemark: the round trip failed: " + FailureText.of(e));
@@ -83,20 +82,20 @@ final class Training {
   }
 
   /** Runs a standalone broker and then a cluster, which load different classes. */
-  private static void roundTrips(boolean load) throws Exception {
+  private static void roundTrips() throws Exception {
     ServerLogging.dev();
     Path dir = Files.createTempDirectory("tidemark-training-");
     BrokerProcess standalone =
         BrokerProcess.start(DevRun.configs(0, 0, dir.resolve("alone")), true);
-    roundTrip("127.0.0.1:" + standalone.port(), (short) 1, load);
+    roundTrip("127.0.0.1:" + standalone.port(), (short) 1);
     standalone.stop();
     List<BrokerProcess> cluster = new ArrayList<>();
     for (NodeStart node : DevCluster.nodes(BROKERS, DevVoters.single(), 0, 0, dir)) {
       node.configs().putAll(SHORT_INTERVALS);
-      node.configs().put("tidemark.log.writeback.bytes", load ? "8388608" : "2000");
+      node.configs().put("tidemark.log.writeback.bytes", "8388608");
       cluster.add(0, node.start());
     }
-    roundTrip("127.0.0.1:" + cluster.get(0).port(), BROKERS, load);
+    roundTrip("127.0.0.1:" + cluster.get(0).port(), BROKERS);
     pollDashboard(cluster.get(0).httpPort());
     int unusedVerdict =
         Tidemark.execute(List.of("doctor", "-b", "127.0.0.1:" + cluster.get(0).port()));
@@ -107,8 +106,7 @@ final class Training {
     int _ = Tidemark.run(List.of("--help"));
   }
 
-  private static void roundTrip(String bootstrap, short replicationFactor, boolean load)
-      throws Exception {
+  private static void roundTrip(String bootstrap, short replicationFactor) throws Exception {
     Properties client = new Properties();
     client.setProperty("bootstrap.servers", bootstrap);
     client.setProperty("enable.metrics.push", "false");
@@ -124,9 +122,7 @@ final class Training {
       write(client);
       read(client);
       admin.listTopics().names().get(30, TimeUnit.SECONDS);
-      if (load) {
-        TrainingLoad.run(admin, bootstrap, replicationFactor);
-      }
+      TrainingLoad.run(admin, bootstrap, replicationFactor);
     }
   }
 

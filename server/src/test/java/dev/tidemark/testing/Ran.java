@@ -5,7 +5,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 
 /**
  * The result of a program that has exited.
@@ -15,9 +15,14 @@ import java.util.concurrent.TimeUnit;
  * @param err its standard error
  */
 public record Ran(int exitCode, String out, String err) {
-  private static final int TIMEOUT_SECONDS = 90;
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   public static Ran of(ProcessBuilder builder, String input)
+      throws IOException, InterruptedException {
+    return of(builder, input, TIMEOUT);
+  }
+
+  public static Ran of(ProcessBuilder builder, String input, Duration timeout)
       throws IOException, InterruptedException {
     Path out = Files.createTempFile("out", ".txt");
     Path err = Files.createTempFile("err", ".txt");
@@ -31,12 +36,12 @@ public record Ran(int exitCode, String out, String err) {
           throw e;
         }
       }
-      if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+      if (!process.waitFor(timeout)) {
         process.destroyForcibly().waitFor();
         throw new AssertionError(
             String.join(" ", builder.command())
                 + " did not end within "
-                + TIMEOUT_SECONDS
+                + timeout.toSeconds()
                 + " s\n"
                 + Files.readString(out)
                 + Files.readString(err));

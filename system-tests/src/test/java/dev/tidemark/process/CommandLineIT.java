@@ -8,6 +8,8 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.assertj.core.api.InstanceOfAssertFactories;
@@ -89,24 +91,28 @@ class CommandLineIT {
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
-  void theClassArchiveIsCreatedOnceAndTheJvmUsesIt() throws Exception {
-    Path cache = installation.newDirectory("cache");
-    Path data = installation.newDirectory("data");
-    String config = installation.home().resolve("config/server.properties").toString();
-    String[] format = {"format", "--config", config, "--override", "log.dirs=" + data};
+  void theJvmUsesTheClassArchiveThatTheCommandMakes() throws Exception {
+    failsWith(
+        1,
+        Ran.of(installation.command(Map.of(), "--make-archive"), ""),
+        "run this as a user who can write there");
+
+    Installation writable =
+        Installation.unpack(Path.of(Installation.property("tidemark.test.tar")));
+    Files.setPosixFilePermissions(
+        writable.home().resolve("lib"), PosixFilePermissions.fromString("rwxrwxrwx"));
+    Ran.of(writable.command(Map.of(), "--make-archive"), "", Duration.ofMinutes(5))
+        .requireSuccess();
     // With this flag, the JVM fails if it cannot use its archive.
-    Map<String, String> environment =
-        Map.of("XDG_CACHE_HOME", cache.toString(), "TIDEMARK_JVM_OPTS", "-XX:AOTMode=on");
-    Ran.of(installation.command(environment, format), "").requireSuccess();
-    Ran again = Ran.of(installation.command(environment, format), "").requireSuccess();
-    assertThat(again.err()).as("it is there already").doesNotContain("preparing fast starts");
-    try (var made = Files.list(cache.resolve("tidemark"))) {
-      assertThat(made).singleElement().satisfies(archive -> assertThat(archive).isNotEmptyFile());
+    Ran.of(writable.command(Map.of("TIDEMARK_JVM_OPTS", "-XX:AOTMode=on"), "--version"), "")
+        .requireSuccess();
+    try (var lib = Files.list(writable.home().resolve("lib"))) {
+      assertThat(lib).filteredOn(file -> file.toString().endsWith(".aot")).hasSize(1);
     }
 
     for (String unfit : List.of("-Dcom.sun.management.jmxremote", "-XX:+UseZGC", "-Xshare:auto")) {
-      var withFlag = Map.of("XDG_CACHE_HOME", cache.toString(), "TIDEMARK_JVM_OPTS", unfit);
-      Ran without = Ran.of(installation.command(withFlag, "--version"), "").requireSuccess();
+      var withFlag = Map.of("TIDEMARK_JVM_OPTS", unfit);
+      Ran without = Ran.of(writable.command(withFlag, "--version"), "").requireSuccess();
       assertThat(without.err()).as(unfit).doesNotContain("[error]");
     }
   }

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,31 +52,11 @@ public final class Installation {
       run("chmod", "-R", "a-w,a+rX", unpacked.toString());
       Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(work)));
       try (Stream<Path> top = Files.list(unpacked)) {
-        Installation installation = new Installation(work, top.findFirst().orElseThrow());
-        if (Boolean.getBoolean("tidemark.test.classArchive")) {
-          installation.makeClassArchive();
-        }
-        return installation;
+        return new Installation(work, top.findFirst().orElseThrow());
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  /**
-   * Creates the class archive, as a user's first start does. It pays off only in runs that start
-   * many processes.
-   */
-  private void makeClassArchive() throws IOException {
-    run("mkdir", "-m", "777", cache().toString());
-    run(
-        command(Map.of(), "format", "--help")
-            .redirectOutput(Redirect.DISCARD)
-            .redirectError(Redirect.INHERIT));
-  }
-
-  private Path cache() {
-    return work.resolve("cache");
   }
 
   private static void delete(Path work) {
@@ -123,9 +102,6 @@ public final class Installation {
     builder.environment().put("JAVA_HOME", System.getProperty("java.home", ""));
     builder.environment().put("HOME", "/nonexistent");
     builder.environment().remove("XDG_CACHE_HOME");
-    if (Files.exists(cache())) {
-      builder.environment().put("XDG_CACHE_HOME", cache().toString());
-    }
     builder.environment().remove("XDG_DATA_HOME");
     builder.environment().remove("JAVA_TOOL_OPTIONS");
     builder.environment().putAll(environment);

@@ -33,8 +33,7 @@ class LauncherIT {
     home = Files.createDirectories(work.resolve("a checkout"));
     Path script = Files.createDirectories(home.resolve("bin")).resolve("tidemark");
     Files.copy(Installation.get().home().resolve("bin/tidemark"), script);
-    for (String module :
-        List.of("env", "virtual", "core", "sim", "client", "server", "cli", "distribution")) {
+    for (String module : List.of("core", "a-new-module", "distribution")) {
       Files.createDirectories(home.resolve(module).resolve("src/main"));
       Files.writeString(home.resolve(module).resolve("pom.xml"), "");
     }
@@ -71,7 +70,7 @@ class LauncherIT {
   }
 
   @Test
-  void aMissingBuildIsMadeOnceAndAgainWhenASourceIsNewer() throws Exception {
+  void aMissingBuildIsMadeOnceAndAgainWhenASourceOfAnyModuleIsNewer() throws Exception {
     Ran first = run(Map.of("JAVA_HOME", jdk.toString())).requireSuccess();
     assertThat(first.err())
         .contains(BUILDING, "-pl distribution -am package", "-Dmaven.test.skip=true");
@@ -80,15 +79,15 @@ class LauncherIT {
     Ran second = run(Map.of("JAVA_HOME", jdk.toString())).requireSuccess();
     assertThat(second.err()).isEmpty();
 
-    Path source = Files.writeString(home.resolve("core/src/main/Changed.java"), "");
+    Path source = Files.writeString(home.resolve("a-new-module/src/main/Changed.java"), "");
     Files.setLastModifiedTime(source, FileTime.from(Instant.now().plusSeconds(60)));
     Ran third = run(Map.of("JAVA_HOME", jdk.toString())).requireSuccess();
     assertThat(third.err()).contains(BUILDING);
   }
 
   @Test
-  void aServerUsesAClassArchiveButNeverWaitsForOne() throws Exception {
-    for (String tool : List.of("mv", "rm", "rmdir")) {
+  void aStartUsesAClassArchiveButOnlyTheCommandForItMakesOne() throws Exception {
+    for (String tool : List.of("mv", "rm")) {
       Files.createSymbolicLink(tools.resolve(tool), programOf(tool));
     }
     executable(
@@ -99,11 +98,11 @@ class LauncherIT {
         """);
     Map<String, String> environment = Map.of("JAVA_HOME", jdk.toString());
 
-    Ran first = run(environment, "server").requireSuccess();
-    assertThat(first.err()).doesNotContain("preparing fast starts");
-    assertThat(first.out()).doesNotContain("-XX:AOTCache=");
+    for (String command : List.of("dev", "format", "server")) {
+      assertThat(run(environment, command).requireSuccess().out()).doesNotContain("-XX:AOTCache");
+    }
 
-    assertThat(run(environment, "format").requireSuccess().err()).contains("preparing fast starts");
+    run(environment, "--make-archive").requireSuccess();
     assertThat(run(environment, "server").requireSuccess().out()).contains("-XX:AOTCache=");
   }
 

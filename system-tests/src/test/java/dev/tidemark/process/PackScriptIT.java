@@ -29,7 +29,7 @@ class PackScriptIT {
     Files.writeString(Files.createDirectories(target.resolve("dist/lib")).resolve("a b.jar"), "a");
     script(
         Files.createDirectories(target.resolve("dist/bin")).resolve("tidemark"),
-        "echo $$ > \"${0%/*}/../lib/tidemark-25.aot\"");
+        "touch \"$0.ran\"");
   }
 
   @Test
@@ -49,16 +49,22 @@ class PackScriptIT {
   }
 
   @Test
-  void neitherTheClassArchiveNorTheFilesModesAndTimesChangeTheTarball() throws Exception {
+  void theFilesModesAndTimesDoNotChangeTheTarball() throws Exception {
     pack().requireSuccess();
     byte[] first = Files.readAllBytes(target.resolve(ARCHIVE));
-    assertThat(target.resolve("dist/lib/tidemark-25.aot")).as("a checkout's archive").exists();
 
     Path jar = Files.writeString(target.resolve("dist/lib/a b.jar"), "a");
     Files.setPosixFilePermissions(jar, PosixFilePermissions.fromString("rw-rw----"));
     pack().requireSuccess();
 
     assertThat(target.resolve(ARCHIVE)).hasBinaryContent(first);
+  }
+
+  @Test
+  void packingTrainsNoClassArchive() throws Exception {
+    pack().requireSuccess();
+
+    assertThat(target.resolve("dist/bin/tidemark.ran")).doesNotExist();
   }
 
   @Test
@@ -73,9 +79,8 @@ class PackScriptIT {
   private Ran pack() throws Exception {
     var sh =
         new ProcessBuilder(
-            "sh", "../distribution/src/main/assembly/pack.sh", target.toString(), "9", "none");
+            "sh", "../distribution/src/main/assembly/pack.sh", target.toString(), "9");
     sh.environment().merge("PATH", tools.toString(), (path, first) -> first + ":" + path);
-    sh.environment().remove("TIDEMARK_ARCHIVE");
     return Ran.of(sh, "");
   }
 

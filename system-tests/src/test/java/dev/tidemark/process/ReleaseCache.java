@@ -74,8 +74,10 @@ record ReleaseCache(Path checkout, Path directory) {
 
   private static void run(Path work, String... command) throws IOException, InterruptedException {
     Path log = work.resolve("build.log");
+    ProcessBuilder builder = new ProcessBuilder(command);
+    builder.environment().put("TIDEMARK_ARCHIVE", "off"); // earlier builds would train one
     Process process =
-        new ProcessBuilder(command)
+        builder
             .directory(work.toFile())
             .redirectErrorStream(true)
             .redirectOutput(log.toFile())

@@ -134,7 +134,6 @@ class SecurityWalkthroughIT {
     ProcessBuilder shell = new ProcessBuilder("sh", "-ec", script).directory(folder.toFile());
     Path bin = Installation.get().home().resolve("bin");
     shell.environment().merge("PATH", bin + ":", (path, first) -> first + path);
-    shell.environment().put("TIDEMARK_ARCHIVE", "off");
     return Ran.of(shell, "");
   }
 }

@@ -116,9 +116,6 @@ public final class Cluster implements AutoCloseable {
       }
       commands.add(() -> rig.run(command));
     }
-    if (product instanceof Tidemark) {
-      commands.remove(0).call(); // runs first and alone, because it may build the class archive
-    }
     Tasks.all(0, commands);
   }
 

@@ -85,7 +85,8 @@ public final class Rig implements AutoCloseable {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    builder.environment().put("XDG_CACHE_HOME", scratch.toString()); // for class archives
+    // Earlier releases would train a class archive there, and so start faster than this one.
+    builder.environment().put("XDG_CACHE_HOME", "/dev/null");
     children.removeIf(child -> !child.isAlive());
     Process process = builder.start();
     children.add(process);
