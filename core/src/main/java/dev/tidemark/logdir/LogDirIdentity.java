@@ -21,11 +21,14 @@ import org.apache.kafka.common.Uuid;
  */
 public record LogDirIdentity(
     String clusterId, int nodeId, Uuid directoryId, int formatVersion, boolean hasJournal) {
-  /** The layout with manifests. New directories get it too, since release 0.3.0 reads it. */
+  /** The layout with manifests. New directories get it too, since their level is not yet known. */
   public static final int FORMAT = 3;
 
-  /** The newest version that this release reads; see {@link FormatUpgrade}. */
+  /** The version that keeps out release 0.3.0; see {@link FormatUpgrade}. */
   public static final int UPGRADED_FORMAT = 4;
+
+  /** The newest version that this release reads. It keeps out release 0.4.0. */
+  public static final int CURRENT_FORMAT = 5;
 
   /** Differs from version 1 only in having a journal. */
   private static final int JOURNAL_FORMAT = 2;
@@ -43,7 +46,7 @@ public record LogDirIdentity(
   private static final String JOURNAL_KEY = "tidemark.journal";
 
   /**
-   * Entries that a directory may contain and still count as empty. The launcher creates {@code
+   * Entries that a directory may contain and still count as empty. Earlier launchers created {@code
    * .cache} if the directory is its user's home, and an interrupted format leaves the {@code .tmp}
    * file.
    */
@@ -152,10 +155,10 @@ public record LogDirIdentity(
               .formatted(path, FILE, FORMAT_KEY));
     }
     int formatVersion = number(path, properties, FORMAT_KEY);
-    if (formatVersion > UPGRADED_FORMAT) {
+    if (formatVersion > CURRENT_FORMAT) {
       throw new LogDirRejectedException(
           "%s was written by a newer Tidemark (format %d, this version reads up to %d). Nothing was changed; start the newer version."
-              .formatted(path, formatVersion, UPGRADED_FORMAT));
+              .formatted(path, formatVersion, CURRENT_FORMAT));
     }
     return new LogDirIdentity(
         text(path, properties, "cluster.id"),

@@ -115,7 +115,7 @@ class ControllerTest {
     assertThat(view.image().features().metadataVersion()).isPresent();
     assertThat(view.image().features().finalizedVersions())
         .containsEntry("group.version", (short) 1)
-        .containsEntry("tidemark.version", (short) 5);
+        .containsEntry("tidemark.version", (short) 6);
     assertThat(
             view.image()
                 .configs()

@@ -62,6 +62,18 @@ class FormatUpgradeTest {
   }
 
   @Test
+  void theVersionRisesAgainAtLevelSixAndNeverFalls() throws IOException {
+    Directory dir = usedDisk().root();
+    FormatUpgrade upgrade = new FormatUpgrade(dir, BEFORE);
+    upgrade.onCommit(atLevel(5));
+    upgrade.onCommit(atLevel(6));
+    assertThat(LogDirIdentity.require(dir).formatVersion()).isEqualTo(5);
+
+    new FormatUpgrade(dir, LogDirIdentity.require(dir)).onCommit(atLevel(5));
+    assertThat(LogDirIdentity.require(dir).formatVersion()).isEqualTo(5);
+  }
+
+  @Test
   void aFailedWriteIsRepeatedAtTheNextCommit() throws IOException {
     VirtualDisk disk = usedDisk();
     FormatUpgrade upgrade = new FormatUpgrade(disk.root(), BEFORE);

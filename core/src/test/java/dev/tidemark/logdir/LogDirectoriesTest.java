@@ -83,7 +83,7 @@ class LogDirectoriesTest {
     format(CLUSTER, 1, "a");
     format("c2", 1, "b");
     write("kafka", "meta.properties", "version=1\ncluster.id=x\nnode.id=1\n");
-    write("newer", "meta.properties", "version=1\ntidemark.format.version=5\n");
+    write("newer", "meta.properties", "version=1\ntidemark.format.version=6\n");
     write("damaged", "meta.properties", "version=1\ntidemark.format.version=1\nnode.id=1\n");
     write("other", "photo.jpg", "cheese");
     write("empty", "meta.properties", "");

@@ -9,13 +9,13 @@ import org.junit.jupiter.api.Test;
 
 class UpgradedFormatTest {
   @Test
-  void brokersAndControllerOnlyNodesOfANewClusterHaveFormatFourEvenIfTheLevelIsLowered()
+  void brokersAndControllerOnlyNodesOfANewClusterHaveFormatFiveEvenIfTheLevelIsLowered()
       throws IOException {
     ClusterDriver cluster = new ClusterDriver(1, 2);
     assertThat(cluster.setFeature("tidemark.version", 4)).isEqualTo(Errors.NONE);
     for (int id = 1; id <= 3; id++) {
       var logDir = cluster.cluster().node(id).metadataLogDir();
-      assertThat(LogDirIdentity.read(logDir).orElseThrow().formatVersion()).isEqualTo(4);
+      assertThat(LogDirIdentity.read(logDir).orElseThrow().formatVersion()).isEqualTo(5);
     }
   }
 }

@@ -30,7 +30,7 @@ class RollingUpgradeIT {
         (cluster, load) -> {
           for (NodeUnderTest node : cluster.nodes()) {
             assertThat(command(cluster, "feature upgrade").err())
-                .contains("cannot be set to level 5");
+                .contains("cannot be set to level 6");
             upgrade(cluster, node, PreviousRelease.FIRST, load);
           }
           String toQuorum = "topic alter " + FaultRun.TOPIC + " --commit majority";
@@ -79,7 +79,7 @@ class RollingUpgradeIT {
             jobs.assertOnlyNewJobsAreDelivered("after " + node.id());
           }
           assertThat(command(cluster, "feature upgrade").requireSuccess().out())
-              .contains("level 5");
+              .contains("level 6");
           jobs.assertOnlyNewJobsAreDelivered("upgraded");
         });
   }

@@ -56,8 +56,8 @@ class QuorumCommitIT {
 
   @Test
   void aNewClusterHasTheFeatureLevel() {
-    assertThat(run("feature list").out()).containsPattern("tidemark.version +5 +5");
-    assertThat(run("feature upgrade").requireSuccess().out()).contains("level 5");
+    assertThat(run("feature list").out()).containsPattern("tidemark.version +6 +6");
+    assertThat(run("feature upgrade").requireSuccess().out()).contains("level 6");
   }
 
   @Test
