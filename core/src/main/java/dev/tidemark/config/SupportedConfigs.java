@@ -1,5 +1,6 @@
 package dev.tidemark.config;
 
+import dev.tidemark.log.common.LogConfig;
 import dev.tidemark.metadata.BrokerKeys;
 import dev.tidemark.metadata.HealingConfig;
 import dev.tidemark.replica.fetch.ReplicaFetcherConfig;
@@ -298,7 +299,7 @@ public final class SupportedConfigs {
   public static final ConfigDefinition<Integer> LOG_INDEX_INTERVAL_BYTES =
       add(ConfigDefinition.ofInt("log.index.interval.bytes", 4096, 0));
   public static final ConfigDefinition<Long> LOG_FLUSH_INTERVAL_MESSAGES =
-      add(ConfigDefinition.ofLong("log.flush.interval.messages", Long.MAX_VALUE, 1));
+      add(ConfigDefinition.ofLong("log.flush.interval.messages", LogConfig.SYNC_EACH, 1));
   public static final ConfigDefinition<Long> LOG_FLUSH_INTERVAL_MS =
       optionalLong("log.flush.interval.ms");
   public static final ConfigDefinition<Long> LOG_FLUSH_SCHEDULER_INTERVAL_MS =

@@ -82,8 +82,17 @@ public final class FlushTask implements Background.Work<Boolean>, Reply<Boolean>
     }
   }
 
+  /** Whether it syncs a segment that has rolled, as well as the next. */
+  public boolean followsRoll() {
+    return flush.followsRoll();
+  }
+
+  LogFlush flush() {
+    return flush;
+  }
+
   /** Runs and completes the sync on the calling thread. */
-  void runAndComplete() throws IOException {
+  public void runAndComplete() throws IOException {
     try {
       run();
     } catch (IOException e) {

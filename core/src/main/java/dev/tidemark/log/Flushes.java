@@ -174,6 +174,7 @@ final class Flushes {
             nextRecoveryPoint(),
             segments,
             files,
+            state.id,
             state.dir,
             state.unsynced.take(),
             state.unsynced.takeNamesChanged());

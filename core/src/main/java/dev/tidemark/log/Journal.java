@@ -23,18 +23,14 @@ import org.slf4j.LoggerFactory;
  * synced later ({@link JournalSections}), and after a crash {@code JournalReplay} writes the
  * batches into them again. Each data shard has one journal for each log directory, and owns it.
  *
- * <p>The journal never makes a log wait for more than its own sync, and never fails a log. Whatever
- * it cannot take, because it is full, has failed or does not exist yet, is flushed directly. See
- * docs/internals/decisions/0042-one-journal-sync-for-many-partitions.md.
+ * <p>The journal never fails a log. Whatever it cannot take, because it is full or has failed, is
+ * flushed directly. See docs/internals/decisions/0042-one-journal-sync-for-many-partitions.md.
  */
 public final class Journal {
   private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
 
   /** The background queue of the journal's own writes. */
   public static final String QUEUE = "flush of the journal";
-
-  /** A section ends after this time at the latest, so that recovery points keep advancing. */
-  private static final long MAX_SECTION_MS = 30_000;
 
   /**
    * A log that waits alone needs one sync either way. From this size on, writing its batches twice
@@ -83,7 +79,8 @@ public final class Journal {
     }
   }
 
-  private record Open(JournalWriter writer, JournalRing ring, JournalSections sections) {}
+  private record Open(
+      JournalWriter writer, JournalSpace space, JournalSections sections, JournalUpkeep upkeep) {}
 
   private final Shard shard;
   private final Directory logDir;
@@ -92,9 +89,7 @@ public final class Journal {
   private final Port port;
   private @Nullable Open open;
   private List<Waiter> waiting = new ArrayList<>();
-  private JournalRing.Point sectionStart = new JournalRing.Point(0, 0);
-  private boolean isSectionOld;
-  private boolean isSectionTimerSet;
+  private boolean lackedSpace;
 
   /** True while the file is being created, or a group is about to be written or being written. */
   private boolean isBusy;
@@ -130,9 +125,9 @@ public final class Journal {
     }
     if (open == null) {
       create();
-      return false;
+    } else {
+      writeSoon();
     }
-    writeSoon();
     waiting.add(new Waiter(log, listener));
     return true;
   }
@@ -143,13 +138,13 @@ public final class Journal {
 
   private void create() {
     if (!isBusy) {
-      port.create(Reply.of(this::onCreated, this::onFailed, () -> isBusy = false));
+      port.create(Reply.of(this::onCreated, this::onNotCreated));
       isBusy = true;
     }
   }
 
   private void onCreated(JournalWriter writer) {
-    JournalRing ring = new JournalRing(writer.capacityBytes());
+    JournalSpace space = new JournalSpace(writer.capacityBytes());
     JournalSections sections =
         new JournalSections(
             logDir,
@@ -157,10 +152,31 @@ public final class Journal {
             shard.timers(),
             port,
             end -> {
-              ring.release(end);
+              space.release(end);
               writeSoon();
             });
-    open = new Open(writer, ring, sections);
+    var upkeep =
+        new JournalUpkeep(writer, space, sections, shard.timers(), background, this::onFailed);
+    open = new Open(writer, space, sections, upkeep);
+    if (isStopped) {
+      upkeep.stop();
+    }
+    write();
+  }
+
+  private void onNotCreated(Throwable failure) {
+    List<Waiter> waiters = takeWaiting();
+    try {
+      onFailed(failure);
+    } finally {
+      finish(waiters, false);
+    }
+  }
+
+  private List<Waiter> takeWaiting() {
+    List<Waiter> waiters = waiting;
+    waiting = new ArrayList<>();
+    return waiters;
   }
 
   /** Writes in a later event, so that one group has all partitions of a request. */
@@ -173,9 +189,8 @@ public final class Journal {
 
   private void write() {
     Open journal = requireNonNull(open);
-    List<Waiter> waiters = waiting;
-    waiting = new ArrayList<>();
-    JournalRing.Group group = journal.ring().newGroup();
+    List<Waiter> waiters = takeWaiting();
+    JournalSpace.Group group = journal.space().newGroup();
     boolean isSubmitted = false;
     try {
       isSubmitted = isAvailable() && submit(journal, group, waiters);
@@ -187,75 +202,81 @@ public final class Journal {
     }
   }
 
-  private boolean submit(Open journal, JournalRing.Group group, List<Waiter> waiters) {
+  private boolean submit(Open journal, JournalSpace.Group group, List<Waiter> waiters) {
     waiters.forEach(waiter -> waiter.copy = add(journal, group, waiter.log, waiters.size() == 1));
-    if (group.slots().isEmpty() && !journal.ring().hasUnrecordedRelease()) {
+    if (group.slots().isEmpty()
+        && !(journal.space().hasUnrecordedRelease() && journal.space().reserveEmpty(group))) {
       return false;
     }
-    if (group.slots().isEmpty()) {
-      journal.ring().reserveEmpty(group);
-    }
+    journal.upkeep().beforeWrite();
     background.run(
         QUEUE,
-        () -> {
-          journal.writer().write(group);
-          return group;
-        },
-        Reply.whenDone(failure -> onWritten(journal, group, waiters, failure)));
+        () -> journal.writer().write(group),
+        Reply.of(
+            hadSpace -> onWritten(journal, group, waiters, hadSpace, null),
+            failure -> onWritten(journal, group, waiters, false, failure)));
     return true;
   }
 
   private @Nullable JournalCopy add(
-      Open journal, JournalRing.Group group, PartitionLog log, boolean isAlone) {
+      Open journal, JournalSpace.Group group, PartitionLog log, boolean isAlone) {
     JournaledAppends appends = port.serves(log) ? log.state().flushes.journaled() : null;
     JournalEntry entry = appends == null ? null : appends.nextEntry();
-    if (appends == null || entry == null || !journal.ring().fitsInFrame(entry)) {
+    if (appends == null || entry == null || !journal.space().fitsInFrame(entry)) {
       return null;
     }
     // Behind another flush, a direct sync would be late, and so would each one after it.
     if (isAlone && entry.length() >= DIRECT_SYNC_BYTES && !port.isFlushing()) {
       return null;
     }
-    if (!journal.ring().reserve(group, entry)) {
-      onFull();
+    if (!journal.space().reserve(group, entry)) {
+      onFull(journal);
       return null;
     }
     try {
       JournalCopy copy = appends.copy(entry);
-      group.slots().get(group.slots().size() - 1).copies.add(copy);
+      group.slots().getLast().copies.add(copy);
       return copy;
     } catch (IOException e) {
       return null; // the flush reports it
     }
   }
 
-  private void onFull() {
+  private void onFull(Open journal) {
     Probe.JOURNAL_FULL.reached();
+    lackedSpace = true;
     long nowMs = shard.clock().monotonicMs();
-    if (nowMs >= nextFullWarningMs) {
+    boolean isDiskLow = journal.writer().limitBytes() < journal.writer().capacityBytes();
+    if (nowMs >= nextFullWarningMs && !isDiskLow) {
       nextFullWarningMs = nowMs + FULL_WARNING_INTERVAL_MS;
       LOG.warn(
-          "The journal of {} is full, so partitions are synced one by one, which is slower. Unless a partition there has failed, the disk cannot keep up or tidemark.journal.bytes is too low",
+          "The journal of {} is full, so partitions are synced directly, which is slower. Unless a partition there has failed, the disk cannot keep up or tidemark.journal.bytes is too low",
           logDir.path());
     }
   }
 
   private void onWritten(
-      Open journal, JournalRing.Group group, List<Waiter> waiters, @Nullable Throwable failure) {
+      Open journal,
+      JournalSpace.Group group,
+      List<Waiter> waiters,
+      boolean isSynced,
+      @Nullable Throwable failure) {
     try {
-      if (failure == null) {
+      if (isSynced) {
         onSynced(journal, group, waiters);
+      } else if (failure == null) {
+        onFull(journal);
       } else {
         onFailed(failure);
       }
     } finally {
       release(group);
-      finish(waiters, failure == null);
+      finish(waiters, isSynced);
     }
   }
 
-  private void onSynced(Open journal, JournalRing.Group group, List<Waiter> waiters) {
-    journal.ring().onSynced(group);
+  private void onSynced(Open journal, JournalSpace.Group group, List<Waiter> waiters) {
+    journal.space().onSynced(group);
     for (Waiter waiter : waiters) {
       JournalCopy copy = waiter.copy;
       if (copy != null && copy.isCopied()) {
@@ -274,13 +295,13 @@ public final class Journal {
     if (!hasFailed) {
       hasFailed = true;
       LOG.warn(
-          "Cannot write the journal of {}, so partitions are synced one by one until it works again. No record is lost: {}",
+          "Cannot write the journal of {}, so partitions are synced directly until it works again. No record is lost: {}",
           logDir.path(),
           failure.getMessage());
     }
   }
 
-  private static void release(JournalRing.Group group) {
+  private static void release(JournalSpace.Group group) {
     group.slots().forEach(slot -> slot.copies.forEach(JournalCopy::release));
   }
 
@@ -297,34 +318,19 @@ public final class Journal {
     try {
       Failures.notifyEach(waiters, Runnable::run);
     } finally {
-      Open journal = requireNonNull(open);
-      if (!waiting.isEmpty() || (isSynced && journal.ring().hasUnrecordedRelease())) {
-        writeSoon();
+      if (open != null) {
+        afterGroup(open, isSynced);
       }
-      maybeSeal(journal);
     }
   }
 
-  /** A group that is being written belongs to the next section, as it is beyond the ring's end. */
-  private void maybeSeal(Open journal) {
-    if (isStopped) {
-      return;
+  private void afterGroup(Open journal, boolean isSynced) {
+    if (!waiting.isEmpty() || (isSynced && journal.space().hasUnrecordedRelease())) {
+      writeSoon();
     }
-    if (isSectionOld || journal.ring().isHalfRingAfter(sectionStart)) {
-      isSectionOld = false;
-      sectionStart = journal.ring().end();
-      journal.sections().seal(sectionStart);
-    } else if (!isSectionTimerSet && !journal.sections().isCurrentEmpty()) {
-      JournalRing.Point timed = sectionStart;
-      shard.timers().schedule(MAX_SECTION_MS, () -> onSectionTimer(journal, timed));
-      isSectionTimerSet = true;
-    }
-  }
-
-  private void onSectionTimer(Open journal, JournalRing.Point timed) {
-    isSectionTimerSet = false;
-    isSectionOld = timed.equals(sectionStart);
-    maybeSeal(journal);
+    boolean wasFull = lackedSpace;
+    lackedSpace = false;
+    journal.upkeep().afterGroup(wasFull);
   }
 
   /** Starts no more writes or flushes, and closes the file after the last write. */
@@ -333,6 +339,7 @@ public final class Journal {
     Open journal = open;
     if (journal != null) {
       journal.sections().stop();
+      journal.upkeep().stop();
       background.run(
           QUEUE,
           () -> {

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +29,7 @@ final class JournalSections {
   private final JournalWriter writer;
   private final Timers timers;
   private final Journal.Port port;
-  private final Consumer<JournalRing.Point> onReleased;
+  private final LongConsumer onReleased;
   private final ArrayDeque<Section> sealed = new ArrayDeque<>();
   private final ArrayDeque<Claim> toFlush = new ArrayDeque<>();
   private List<Claim> abandoned = new ArrayList<>();
@@ -38,10 +38,10 @@ final class JournalSections {
   private boolean isStopped;
 
   private static final class Section {
-    final JournalRing.Point end;
+    final long end;
     int claims;
 
-    Section(JournalRing.Point end, int claims) {
+    Section(long end, int claims) {
       this.end = end;
       this.claims = claims;
     }
@@ -55,7 +55,7 @@ final class JournalSections {
       JournalWriter writer,
       Timers timers,
       Journal.Port port,
-      Consumer<JournalRing.Point> onReleased) {
+      LongConsumer onReleased) {
     this.logDir = logDir;
     this.writer = writer;
     this.timers = timers;
@@ -68,12 +68,17 @@ final class JournalSections {
     current.add(mark);
   }
 
-  boolean isCurrentEmpty() {
-    return current.isEmpty();
+  int logsInCurrent() {
+    return current.size();
   }
 
-  /** Ends the current section, and starts to sync its logs. */
-  void seal(JournalRing.Point end) {
+  /** Whether no sealed section is still needed. */
+  boolean areAllReleased() {
+    return sealed.isEmpty();
+  }
+
+  /** Ends the current section before the frame with this number, and starts to sync its logs. */
+  void seal(long end) {
     Section section = new Section(end, current.size());
     sealed.add(section);
     current.forEach(mark -> toFlush.add(new Claim(section, mark)));

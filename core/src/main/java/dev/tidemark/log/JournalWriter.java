@@ -7,46 +7,102 @@ import dev.tidemark.env.LogFile;
 import dev.tidemark.log.journal.JournalFormat;
 import dev.tidemark.log.journal.JournalFormat.Frame;
 import dev.tidemark.log.journal.JournalFormat.MinSize;
+import dev.tidemark.shard.Failures;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes one journal file. The file grows in steps of zeros and is then overwritten, so that most
- * syncs need not write the file system's metadata. Used by one background queue; methods block.
+ * syncs need not write the file system's metadata. Used by one background queue, in which methods
+ * block. The shard reads its sizes, and plans to shrink it while no write is queued.
  */
 public final class JournalWriter {
   private static final int MAX_GROWTH_BYTES = 1 << 20;
 
+  /** A log directory's journals take no more than this fraction of what records could use. */
+  private static final int SPACE_FRACTION = 16;
+
+  private static final long NO_SHRINK = Long.MAX_VALUE;
+
   private final Directory logDir;
   private final String name;
   private final long fileId;
+  private final int files;
   private final long capacityBytes;
+  private final AtomicLong shrinkToBytes = new AtomicLong(NO_SHRINK);
   private ByteBuffer buffer = ByteBuffer.allocate(0);
   private @Nullable LogFile file;
-  private long syncedFileBytes = MinSize.END;
+  private volatile long syncedFileBytes = MinSize.END;
+  private volatile long limitBytes;
 
-  private JournalWriter(Directory logDir, String name, long fileId, long capacityBytes) {
+  private JournalWriter(Directory logDir, String name, long fileId, int files, long capacityBytes) {
     this.logDir = logDir;
     this.name = name;
     this.fileId = fileId;
+    this.files = files;
     this.capacityBytes = capacityBytes;
+    this.limitBytes = capacityBytes;
   }
 
-  /** Durably creates the empty journal file with this index, of {@code files} in all. */
+  /**
+   * Durably creates the empty journal file with this index.
+   *
+   * @param maxBytes the limit for all {@code files} together
+   */
   public static JournalWriter create(
       Directory logDir, int index, int files, long fileId, long maxBytes) throws IOException {
     String name = JournalFormat.FILE_PREFIX + index;
     ByteBuffer start = ByteBuffer.allocate(MinSize.END);
     start.put(new JournalFormat.Header(fileId, files).encode()).put(MinSize.EMPTY.encode());
     logDir.writeAtomically(name, start.array());
-    long blocks = Math.max(JournalRing.MIN_BLOCKS + 1, maxBytes / BLOCK_BYTES);
-    return new JournalWriter(logDir, name, fileId, blocks * BLOCK_BYTES);
+    long fileBytes = Math.min(maxBytes, logDir.totalBytes() / SPACE_FRACTION) / files;
+    long blocks = Math.max(JournalSpace.MIN_BLOCKS + 1, fileBytes / BLOCK_BYTES);
+    return new JournalWriter(logDir, name, fileId, files, blocks * BLOCK_BYTES);
   }
 
   long capacityBytes() {
     return capacityBytes;
+  }
+
+  long fileBytes() {
+    return syncedFileBytes;
+  }
+
+  /** The size that the file may have, as of the last {@link #measure}. */
+  long limitBytes() {
+    return limitBytes;
+  }
+
+  /** Updates and returns the limit, which falls to nothing as the disk fills. */
+  long measure() throws IOException {
+    long shareBytes =
+        logDir.usableBytes() / files / SPACE_FRACTION + syncedFileBytes / SPACE_FRACTION;
+    limitBytes = Math.min(capacityBytes, shareBytes / BLOCK_BYTES * BLOCK_BYTES);
+    return limitBytes;
+  }
+
+  /** No frame is written until {@link #shrink} has succeeded, so none meets what it removes. */
+  void planShrink(long bytes) {
+    shrinkToBytes.accumulateAndGet(Math.max(bytes, MinSize.END), Math::min);
+  }
+
+  /** Returns whether that was planned. */
+  boolean shrink() throws IOException {
+    long bytes = shrinkToBytes.get();
+    if (bytes == NO_SHRINK) {
+      return false;
+    }
+    Failures.runOrUndo(
+        () -> {
+          syncedFileBytes = Math.min(syncedFileBytes, bytes);
+          new MinSize(syncedFileBytes).shorten(open());
+        },
+        this::close);
+    shrinkToBytes.compareAndSet(bytes, NO_SHRINK);
+    return true;
   }
 
   /** Throws if the file is missing, as it is while the disk is unmounted. */
@@ -57,27 +113,31 @@ public final class JournalWriter {
   }
 
   /**
-   * Writes and syncs a group's frames. After a failure, the same positions may be written again.
+   * Writes and syncs a group's frames. Returns false instead if the disk has too little space left.
+   * After a failure, the same positions may be written again.
    */
-  void write(JournalRing.Group group) throws IOException {
-    try {
-      LogFile target = open();
-      long end = group.slots().stream().mapToLong(JournalRing.Slot::endPosition).max().orElse(0);
-      long fileBytes = end > syncedFileBytes ? grow(target, end) : syncedFileBytes;
-      long number = group.firstNumber();
-      for (JournalRing.Slot slot : group.slots()) {
-        target.write(encode(slot, number++, group), slot.position);
-      }
-      target.sync();
-      syncedFileBytes = fileBytes;
-    } catch (IOException e) {
-      try {
-        close(); // the disk may come back as another mount
-      } catch (IOException alsoFailed) {
-        e.addSuppressed(alsoFailed);
-      }
-      throw e;
+  boolean write(JournalSpace.Group group) throws IOException {
+    boolean _ = shrink();
+    // Closing helps if the disk comes back as another mount.
+    return Failures.getOrUndo(() -> writeTo(open(), group), this::close);
+  }
+
+  private boolean writeTo(LogFile target, JournalSpace.Group group) throws IOException {
+    long end = 0;
+    for (JournalSpace.Slot slot : group.slots()) {
+      end = Math.max(end, slot.endPosition());
     }
+    if (end > syncedFileBytes && end > measure()) {
+      return false;
+    }
+    long fileBytes = end > syncedFileBytes ? grow(target, end) : syncedFileBytes;
+    long number = group.firstNumber();
+    for (JournalSpace.Slot slot : group.slots()) {
+      target.write(encode(slot, number++, group), slot.position);
+    }
+    target.sync();
+    syncedFileBytes = fileBytes;
+    return true;
   }
 
   private LogFile open() throws IOException {
@@ -88,7 +148,7 @@ public final class JournalWriter {
     return file;
   }
 
-  private ByteBuffer encode(JournalRing.Slot slot, long number, JournalRing.Group group) {
+  private ByteBuffer encode(JournalSpace.Slot slot, long number, JournalSpace.Group group) {
     int paddedBytes = JournalFormat.alignedUp(slot.bytes);
     ByteBuffer frame = buffer(paddedBytes).position(Frame.BYTES);
     List<JournalCopy> copies = slot.copies;
@@ -118,7 +178,7 @@ public final class JournalWriter {
 
   /** Fills the file with zeros to well beyond {@code end}, and returns its new size. */
   private long grow(LogFile target, long end) throws IOException {
-    long size = Math.min(capacityBytes, end + Math.min(end, MAX_GROWTH_BYTES));
+    long size = Math.min(limitBytes, end + Math.min(end, MAX_GROWTH_BYTES));
     for (long from = syncedFileBytes; from < size; from += MAX_GROWTH_BYTES) {
       target.write(fillWithZeros(buffer((int) Math.min(MAX_GROWTH_BYTES, size - from))), from);
     }

@@ -3,6 +3,9 @@ package dev.tidemark.log;
 import dev.tidemark.env.Directory;
 import dev.tidemark.env.LogFile;
 import dev.tidemark.log.JournaledAppends.MarkChange;
+import dev.tidemark.log.common.LogId;
+import dev.tidemark.log.file.DeferredRenames;
+import dev.tidemark.log.file.FileNames;
 import dev.tidemark.log.journal.MarkFiles;
 import dev.tidemark.log.segment.Segment;
 import java.io.IOException;
@@ -15,7 +18,8 @@ final class LogFlush {
   private final long recoveryPoint;
   private final List<Segment> segments;
   private final List<LogFile> files;
-  private final Directory dir;
+  private final LogId id;
+  private final DeferredRenames dir;
   private final List<String> smallFiles;
   private final boolean namesChanged;
   private final @Nullable TruncationStep truncation;
@@ -24,6 +28,7 @@ final class LogFlush {
   private @Nullable LogFlush previous;
   private boolean done;
   private boolean synced;
+  private boolean areMarksChanged;
   private @Nullable IOException failure;
 
   /** The part of a truncation that blocks on the disk. */
@@ -40,7 +45,8 @@ final class LogFlush {
       long recoveryPoint,
       List<Segment> segments,
       List<LogFile> files,
-      Directory dir,
+      LogId id,
+      DeferredRenames dir,
       List<String> smallFiles,
       boolean namesChanged) {
     this.previous = previous;
@@ -50,6 +56,7 @@ final class LogFlush {
     this.recoveryPoint = recoveryPoint;
     this.segments = segments;
     this.files = files;
+    this.id = id;
     this.dir = dir;
     this.smallFiles = smallFiles;
     this.namesChanged = namesChanged;
@@ -75,6 +82,10 @@ final class LogFlush {
 
   boolean syncsMoreThanSegments() {
     return !smallFiles.isEmpty() || namesChanged || marks.changesFiles();
+  }
+
+  boolean followsRoll() {
+    return segments.size() > 1 && truncation == null;
   }
 
   MarkChange marks() {
@@ -135,9 +146,21 @@ final class LogFlush {
     if (truncation == null || marks.ended() == null) {
       changeMarks();
     }
-    if (namesChanged || marks.changesFiles()) {
+    if (syncsDirectory()) {
       dir.sync();
     }
+    if (isFirst()) {
+      dir.syncName();
+    }
+  }
+
+  private boolean syncsDirectory() {
+    return namesChanged || marks.changesFiles() || isFirst();
+  }
+
+  /** A log's first flush has its topic id. */
+  private boolean isFirst() {
+    return smallFiles.contains(FileNames.METADATA);
   }
 
   private void syncSegments() throws IOException {
@@ -149,12 +172,73 @@ final class LogFlush {
 
   /** Call once the segment of the ended mark is synced. */
   private void changeMarks() throws IOException {
+    if (areMarksChanged) {
+      return;
+    }
+    areMarksChanged = true;
     if (marks.started() != null) {
       MarkFiles.create(dir, marks.started().token);
     } else if (marks.ended() != null) {
       MarkFiles.end(dir, marks.ended().fileName());
     }
   }
+
+  // --- the steps of a SharedSync ---
+
+  String dirName() {
+    return id.dirName();
+  }
+
+  int separateSyncs() {
+    return files.size() + smallFiles.size() + (syncsDirectory() ? 1 : 0) + (isFirst() ? 1 : 0);
+  }
+
+  /**
+   * Completes the changes that the syncs would wait for. Returns false if a sync of {@code logDir}
+   * cannot stand for them, as for a truncation, whose steps need syncs in between.
+   */
+  synchronized boolean prepareToShare(Directory logDir) {
+    if (synced
+        || failure != null
+        || truncation != null
+        || isEmpty()
+        || (previous != null && !previous.isSynced())
+        || !dir.path().equals(logDir.directory(dirName()).path())) {
+      return false;
+    }
+    try {
+      if (syncsMoreThanSegments()) {
+        dir.settle();
+      }
+      return true;
+    } catch (IOException e) {
+      return false; // the flush meets the same failure
+    }
+  }
+
+  private synchronized boolean isSynced() {
+    return synced;
+  }
+
+  /** If a mark ends, call this only once its segment is synced. */
+  synchronized void changeMarksToShare() {
+    try {
+      if (!synced && failure == null) {
+        changeMarks();
+      }
+    } catch (IOException e) {
+      failure = e;
+    }
+  }
+
+  synchronized void onSharedSync() {
+    if (failure == null) {
+      synced = true;
+      previous = null;
+    }
+  }
+
+  // --- on the shard ---
 
   /** Runs on the shard, exactly once, after the sync or its failure. */
   void finish() throws IOException {

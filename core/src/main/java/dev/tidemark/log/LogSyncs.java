@@ -85,13 +85,13 @@ public final class LogSyncs {
   }
 
   /**
-   * Like {@link #flushAndWait}, but first rewrites the unsynced data, because the process that
-   * wrote it may have died after a failed sync. Blocks.
+   * Like {@link #flush}, but first rewrites the unsynced data, because the process that wrote it
+   * may have died after a failed sync. Blocks.
    *
    * @param syncedByReplay the offset up to which a replay of the journal has synced the log, or 0
    */
-  public void rewriteAndWait(long syncedByReplay) throws IOException {
+  public FlushTask rewriteAndFlush(long syncedByReplay) throws IOException {
     UnsyncedRewrite.run(state, syncedByReplay);
-    flushAndWait();
+    return flush();
   }
 }

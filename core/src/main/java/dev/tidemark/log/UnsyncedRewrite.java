@@ -17,6 +17,7 @@ import java.util.List;
  * dirty again. Indexes need no rewrite, because recovery rebuilds them.
  */
 final class UnsyncedRewrite {
+  private static final int MIN_CHUNK_BYTES = 4096;
   private static final int CHUNK_BYTES = 1 << 20;
 
   private UnsyncedRewrite() {}
@@ -40,6 +41,7 @@ final class UnsyncedRewrite {
     ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
     if (recoveryPoint == 0) {
       rewriteTopicId(dir, chunk);
+      dir.syncFile(FileNames.METADATA);
     }
     long position = from;
     for (String name : unsynced) {
@@ -58,9 +60,11 @@ final class UnsyncedRewrite {
    */
   static void run(LogState state, long syncedByReplay) throws IOException {
     long synced = Math.max(state.flushes.syncedEndOffset(), syncedByReplay);
-    ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
+    ByteBuffer chunk =
+        ByteBuffer.allocate(Math.clamp(state.segments.sizeInBytes(), MIN_CHUNK_BYTES, CHUNK_BYTES));
     if (synced == 0 && state.logEndOffset() > 0) {
       rewriteTopicId(state.dir, chunk);
+      state.unsynced.markWritten(FileNames.METADATA);
     }
     for (int i = 0; i < state.segments.count(); i++) {
       Segment segment = state.segments.get(i);
@@ -77,7 +81,6 @@ final class UnsyncedRewrite {
     if (dir.exists(FileNames.METADATA)) {
       try (LogFile file = dir.open(FileNames.METADATA, OpenMode.READ_WRITE)) {
         rewrite(file, 0, chunk);
-        file.sync();
       }
     }
   }

@@ -28,9 +28,6 @@ import org.slf4j.LoggerFactory;
 public final class JournalFiles {
   private static final Logger LOG = LoggerFactory.getLogger(JournalFiles.class);
 
-  /** The journal takes no more than this fraction of a small volume. */
-  private static final int VOLUME_FRACTION = 16;
-
   private final Directory directory;
   private final ToLongFunction<LogId> recoveryPoints;
 
@@ -174,10 +171,9 @@ public final class JournalFiles {
     if (writers.isEmpty()) {
       removeOldFiles();
       var _ = LogDirIdentity.require(directory); // an unmounted disk must get no journal
-      long fileBytes = Math.min(maxBytes, directory.totalBytes() / VOLUME_FRACTION) / shards;
       List<JournalWriter> created = new ArrayList<>();
       for (int i = 0; i < shards; i++) {
-        created.add(JournalWriter.create(directory, i, shards, randomness.nextLong(), fileBytes));
+        created.add(JournalWriter.create(directory, i, shards, randomness.nextLong(), maxBytes));
       }
       LogDirIdentity.setJournal(directory, true);
       writers = created;

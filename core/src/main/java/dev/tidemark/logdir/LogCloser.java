@@ -25,6 +25,9 @@ public final class LogCloser {
   /** Up to this number of logs are synced individually. */
   private static final int MAX_INDIVIDUAL_SYNCS = 64;
 
+  /** The active segment, its two indexes, and the directory. */
+  private static final int SYNCS_PER_LOG = 4;
+
   private final Shard shard;
   private final List<Directory> logDirs;
   private final Consumer<@Nullable Throwable> done;
@@ -85,13 +88,23 @@ public final class LogCloser {
         .run(
             "stop 0",
             () -> {
-              boolean synced = true;
+              int synced = 0;
               for (Directory logDir : logDirs) {
-                synced &= logDir.syncAll();
+                List<String> names = namesIn(logDir, all);
+                if (!names.isEmpty() && logDir.syncAll(names, SYNCS_PER_LOG * names.size())) {
+                  synced += names.size();
+                }
               }
-              return synced;
+              return synced == all.size();
             },
             Reply.of(synced -> closeEach(all, synced), syncFailure -> closeEach(all, false)));
+  }
+
+  private static List<String> namesIn(Directory logDir, List<PartitionLog> logs) {
+    return logs.stream()
+        .filter(log -> log.dir().path().equals(logDir.directory(log.id().dirName()).path()))
+        .map(log -> log.id().dirName())
+        .toList();
   }
 
   private void closeEach(List<PartitionLog> logs, boolean synced) {

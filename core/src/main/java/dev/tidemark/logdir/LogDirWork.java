@@ -38,6 +38,7 @@ public final class LogDirWork implements Background {
   private final IoWatchdog probes;
   private final IoWatchdog segments;
   private final ScrubQueue scrubbing;
+  private final FlushQueue flushes;
 
   /**
    * Creates the queues.
@@ -54,6 +55,7 @@ public final class LogDirWork implements Background {
     this.probes = new IoWatchdog(shard.clock(), shard.timers(), IO_TIMEOUT_MS, onHang);
     this.segments = new IoWatchdog(shard.clock(), shard.timers(), IO_TIMEOUT_MS, onHang);
     this.scrubbing = new ScrubQueue(shard, Scrubbing.QUEUE + suffix, onHang);
+    this.flushes = new FlushQueue(shard, dir, this::submitFlush);
   }
 
   /**
@@ -65,7 +67,7 @@ public final class LogDirWork implements Background {
   }
 
   public boolean isFlushing() {
-    return syncs.hasPending();
+    return flushes.isHolding() || syncs.hasPending();
   }
 
   /** The queues for files that other shards write too. */
@@ -75,6 +77,24 @@ public final class LogDirWork implements Background {
 
   @Override
   public <T> void run(String queue, Work<T> work, Reply<T> reply) {
+    if (queue.equals(PartitionLeader.SYNCS)) {
+      flushes.run(work, reply);
+    } else if (queue.equals(PartitionLog.SEGMENTS)) {
+      flushes.runRoll(work, reply, this::submitRoll);
+    } else {
+      submit(queue, work, reply);
+    }
+  }
+
+  private <T> void submitFlush(Work<T> work, Reply<T> reply) {
+    submit(PartitionLeader.SYNCS, work, reply);
+  }
+
+  private <T> void submitRoll(Work<T> work, Reply<T> reply) {
+    submit(PartitionLog.SEGMENTS, work, reply);
+  }
+
+  private <T> void submit(String queue, Work<T> work, Reply<T> reply) {
     IoWatchdog watchdog = watchdogOf(queue);
     if (queue.equals(Scrubbing.QUEUE)) {
       scrubbing.run(work, reply);

@@ -83,6 +83,7 @@ public final class LogDirectories {
       if (identity == null) {
         Uuid directoryId = i == 0 ? metadataDirId : RandomIds.next(randomness);
         identity = new LogDirIdentity(clusterId, nodeId, directoryId, LogDirIdentity.FORMAT, false);
+        dirs.get(i).syncName();
         identity.write(dirs.get(i));
       }
       identities.add(identity);

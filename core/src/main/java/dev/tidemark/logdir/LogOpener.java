@@ -32,6 +32,7 @@ public final class LogOpener {
   private final Function<PartitionLog, ShardCheckpoint> checkpoints;
   private final Listener listener;
   private final List<PendingOpen> inBackground = new ArrayList<>();
+  private final StartupSyncs syncs;
 
   /** Receives each result on the shard. Exactly one of the log and the failure is non-null. */
   @FunctionalInterface
@@ -41,6 +42,7 @@ public final class LogOpener {
 
   private record PendingOpen(
       AssignedLog assigned,
+      LogDirectory logDir,
       Directory directory,
       LogOpenOptions options,
       @Nullable LogSummary summary,
@@ -55,6 +57,7 @@ public final class LogOpener {
     this.shard = shard;
     this.checkpoints = checkpoints;
     this.listener = listener;
+    this.syncs = new StartupSyncs(shard.background());
   }
 
   /**
@@ -100,6 +103,7 @@ public final class LogOpener {
         isReplicated
             ? new PendingOpen(
                 assigned,
+                logDir,
                 directory,
                 options
                     .withMarking(logDir.isSameBoot() || logDir.cleanShutdown())
@@ -107,7 +111,7 @@ public final class LogOpener {
                 trusted,
                 expectedEnd,
                 syncedByReplay)
-            : new PendingOpen(assigned, directory, options, trusted, 0, syncedByReplay));
+            : new PendingOpen(assigned, logDir, directory, options, trusted, 0, syncedByReplay));
   }
 
   /**
@@ -146,7 +150,7 @@ public final class LogOpener {
   /** Opens the queued logs, and calls {@code done} on the shard after the last one. */
   public void openAll(Runnable done) {
     int chunks = (inBackground.size() + CHUNK_SIZE - 1) / CHUNK_SIZE;
-    Join join = Join.of(chunks, done);
+    Join join = Join.of(chunks, () -> syncAll(done));
     for (int chunk = 0; chunk < chunks; chunk++) {
       int from = chunk * CHUNK_SIZE;
       int to = Math.min(inBackground.size(), from + CHUNK_SIZE);
@@ -158,12 +162,33 @@ public final class LogOpener {
               "open " + chunk % QUEUES,
               () -> chunkLogs.stream().map(pending -> open(pending, clock)).toList(),
               Reply.of(
-                  opened -> opened.forEach(one -> lowerAndNotify(one, join)),
+                  opened -> onOpened(chunkLogs, opened, join),
                   failure ->
                       chunkLogs.forEach(
                           pending -> listener.onOpened(pending.assigned(), null, failure)),
                   join::arrive));
     }
+  }
+
+  private void onOpened(List<PendingOpen> chunk, List<Opened> results, Join join) {
+    for (int i = 0; i < chunk.size(); i++) {
+      PendingOpen pending = chunk.get(i);
+      PartitionLog log = results.get(i).log();
+      if (log != null && StartupSyncs.isNeededBy(log)) {
+        syncs.add(
+            pending.logDir(),
+            new StartupSyncs.Unsynced(pending.assigned(), log, pending.syncedByReplay()));
+      } else {
+        lowerAndNotify(results.get(i), join);
+      }
+    }
+  }
+
+  private void syncAll(Runnable done) {
+    Join join = Join.of(1, done);
+    syncs.runAll(
+        (assigned, log, failure) -> lowerAndNotify(new Opened(assigned, log, failure), join),
+        join::arrive);
   }
 
   private static Opened open(PendingOpen pending, Clock clock) {
@@ -181,7 +206,6 @@ public final class LogOpener {
       if (resumed.log() != null) {
         resumed.log().manifest().loadFrom(names); // so that the shard need not
         resumed.log().files().markSegments(names);
-        syncIfRequired(resumed.log(), pending.syncedByReplay());
       }
       return resumed;
     }
@@ -193,11 +217,10 @@ public final class LogOpener {
     // they are written again.
     boolean hadFailed = ManifestFile.read(pending.directory()).expectedEndOffset() > 0;
     PartitionLog log =
-        openChecked(
+        openComplete(
             assigned,
             pending.directory(),
             hadFailed ? pending.options().withRewrite() : pending.options(),
-            pending.syncedByReplay(),
             clock);
     updateExpectedEnd(log, pending);
     return new Opened(assigned, log, null);
@@ -226,21 +249,22 @@ public final class LogOpener {
     }
   }
 
-  /**
-   * Opens a log, and throws if it ends below its recovery point, which means that files were lost.
-   */
+  /** Like {@link #openComplete}, and syncs the log if its topic requires that. */
   public static PartitionLog openChecked(
       AssignedLog assigned, Directory directory, LogOpenOptions options, Clock clock)
       throws IOException {
-    return openChecked(assigned, directory, options, 0, clock);
+    PartitionLog log = openComplete(assigned, directory, options, clock);
+    if (StartupSyncs.isNeededBy(log)) {
+      StartupSyncs.runAlone(log);
+    }
+    return log;
   }
 
-  private static PartitionLog openChecked(
-      AssignedLog assigned,
-      Directory directory,
-      LogOpenOptions options,
-      long syncedByReplay,
-      Clock clock)
+  /**
+   * Opens a log, and throws if it ends below its recovery point, which means that files were lost.
+   */
+  private static PartitionLog openComplete(
+      AssignedLog assigned, Directory directory, LogOpenOptions options, Clock clock)
       throws IOException {
     PartitionLog log =
         PartitionLog.open(assigned.id(), directory, assigned.config(), options, clock);
@@ -251,24 +275,6 @@ public final class LogOpener {
           "%s ends at offset %d though it was synced up to %d: files are missing; if no other replica has the records, restore them from a backup"
               .formatted(directory.path(), end, options.recoveryPoint()));
     }
-    syncIfRequired(log, syncedByReplay);
     return log;
-  }
-
-  /**
-   * If the topic syncs before acknowledging, also syncs what the previous process left unsynced.
-   */
-  private static void syncIfRequired(PartitionLog log, long syncedByReplay) throws IOException {
-    if (!log.config().syncBeforeAck() || log.syncs().syncedEndOffset() == log.logEndOffset()) {
-      return;
-    }
-    try {
-      log.syncs().rewriteAndWait(syncedByReplay);
-      log.files().releaseIdleFiles();
-      log.files().releaseIdleFiles();
-    } catch (IOException e) {
-      log.close(false);
-      throw e;
-    }
   }
 }

@@ -79,8 +79,9 @@ public final class EffectiveConfigs {
    * The defaults of one topic that take precedence over the brokers' configs. They are not stored,
    * so they also apply to a topic that an earlier release created.
    *
-   * <p>The transaction log syncs, because partitions act on its records: a coordinator that lost
-   * them would hand out used epochs again, and never end the transactions that it forgot.
+   * <p>The transaction log syncs even if the brokers opt out, because partitions act on its
+   * records: a coordinator that lost them would hand out used epochs again, and never end the
+   * transactions that it forgot.
    */
   static Map<String, String> builtInOverrides(String topic) {
     return topic.equals(Topic.TRANSACTION_STATE_TOPIC_NAME)

@@ -23,9 +23,10 @@ public record EffectiveTopicConfig(
   private static final Map<String, BiFunction<EffectiveTopicConfig, String, EffectiveTopicConfig>>
       SETTERS = setters();
 
-  /** Kafka's defaults. */
+  /** Kafka's defaults, except that records are synced before they are acknowledged. */
   public static EffectiveTopicConfig defaults() {
-    return new EffectiveTopicConfig(LogConfig.defaults(), 1, false, ReadConfig.DEFAULT);
+    return new EffectiveTopicConfig(
+        LogConfig.defaults().withFlushMessages(LogConfig.SYNC_EACH), 1, false, ReadConfig.DEFAULT);
   }
 
   /** The supported keys, sorted. */

@@ -39,6 +39,7 @@ public final class QuorumBootstrap {
       throws IOException {
     Directory dir = logDir.directory(SingleVoterLog.LOG_ID.dirName());
     dir.create();
+    dir.syncName();
     if (!dir.exists(ID.fileName())) {
       byte[] snapshot = MetadataBatches.bootstrapSnapshot(voters, listenerName, nowMs).array();
       dir.writeAtomically(ID.fileName(), snapshot);

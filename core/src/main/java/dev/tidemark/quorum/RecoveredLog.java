@@ -72,6 +72,7 @@ record RecoveredLog(
       throw advice.unreadable(e);
     }
 
+    dir.syncName();
     committed.onRecovered(check.endOffset());
     boolean isClean = cleanEnd.equals(OptionalLong.of(check.endOffset()));
     LogOpenOptions options = SyncedLogRepair.run(SingleVoterLog.LOG_ID, check, isClean);

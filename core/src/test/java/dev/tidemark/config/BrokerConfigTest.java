@@ -26,6 +26,7 @@ class BrokerConfigTest {
           "broker.session.timeout.ms",
           "broker.heartbeat.interval.ms",
           "log.dir",
+          "log.flush.interval.messages",
           "socket.send.buffer.bytes",
           "socket.receive.buffer.bytes",
           "queued.max.request.bytes",

@@ -74,7 +74,7 @@ class DurableTopicIdTest {
       if (seed % 2 == 0) {
         fixture.open(LogOpenOptions.unknown().withRewrite()).syncs().flushAndWait();
       } else {
-        fixture.open().syncs().rewriteAndWait(0);
+        fixture.open().syncs().rewriteAndFlush(0).runAndComplete();
       }
       assertIdSurvives(fixture, seed);
     }

@@ -61,7 +61,7 @@ class JournalDoubleFaultTest {
         JournalReplay.atStartup(node.data(), List.of(), any -> 0, true, Assertions::fail)
             .syncedEndOffsets()
             .get(id(0));
-    node.open(0).syncs().rewriteAndWait(synced);
+    node.open(0).syncs().rewriteAndFlush(synced).runAndComplete();
     node.restartAfterPowerLoss(1);
 
     assertThat(synced).isEqualTo(3);

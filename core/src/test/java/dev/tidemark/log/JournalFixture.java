@@ -89,11 +89,13 @@ final class JournalFixture implements Journal.Port {
     return log;
   }
 
-  /** Opens a log and writes until the journal takes its appends. */
+  /** Opens a log that uses the journal, and has two records that are synced in its segment. */
   PartitionLog openAndWarm(int partition) throws Exception {
     PartitionLog log = open(partition);
     write(log, "starts the mark");
     write(log, "creates the journal");
+    flush(log);
+    shard.runAll();
     return log;
   }
 

@@ -100,6 +100,7 @@ class JournalTest {
 
     node.shard.advance(30_000);
     assertThat(log.syncs().syncedEndOffset()).isEqualTo(3);
+    node.shard.advance(2_000);
     assertThat(node.shard.timers().size()).as("an idle journal has no timer").isZero();
   }
 

@@ -230,7 +230,7 @@ class LogFailureTest {
               ? PartitionLog.resume(
                   LogFixture.ID, own.dir(), own.settings, requireNonNull(left), false, own.clock)
               : own.open(new LogOpenOptions(false, recoveryPoint, 0));
-      next.syncs().rewriteAndWait(0);
+      next.syncs().rewriteAndFlush(0).runAndComplete();
       long synced = next.syncs().recoveryPoint();
       assertThat(next.syncs().syncedEndOffset()).isEqualTo(3);
       own.disk.powerLoss(seed);

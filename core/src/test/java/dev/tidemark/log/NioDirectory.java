@@ -122,7 +122,12 @@ public final class NioDirectory implements Directory {
   }
 
   @Override
-  public boolean syncAll() {
+  public void syncName() throws IOException {
+    new NioDirectory(path.getParent()).sync();
+  }
+
+  @Override
+  public boolean syncAll(List<String> subdirectories, int separateSyncs) {
     return false;
   }
 

@@ -201,7 +201,7 @@ class LogCleanerTest {
     long full = size("compacted");
     broker.advanceMs(3_000_000);
     assertThat(size("compacted")).isEqualTo(full);
-    assertThat(disk.openFiles()).as("while it waits").isEqualTo(open);
+    assertThat(disk.openFiles()).as("while it waits, with the journal").isEqualTo(open + 1);
     broker.advanceMs(700_000);
     assertThat(size("compacted")).isLessThan(full / 2);
   }

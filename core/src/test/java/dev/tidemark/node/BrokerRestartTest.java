@@ -235,7 +235,7 @@ class BrokerRestartTest {
   @Test
   void offsetsLostInAPowerLossAreRewrittenInALaterEpoch() {
     // KAFKA-10527
-    client().create(TOPIC);
+    client().create(TOPIC, "flush.messages", SimClient.UNSYNCED);
     client().produce(TOPIC, 1);
     int rewritten = 0;
     for (int seed = 0; seed < 10; seed++) {
@@ -356,7 +356,7 @@ class BrokerRestartTest {
 
   @Test
   void aCleanShutdownDoesNotCoverADirectoryThatWasSetAside() throws IOException {
-    client().create(TOPIC);
+    client().create(TOPIC, "flush.messages", SimClient.UNSYNCED);
     client().produce(TOPIC, 20);
     Uuid id = broker.leader(TOPIC).log().id().topicId();
     broker.stop();

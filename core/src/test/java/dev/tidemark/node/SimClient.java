@@ -62,6 +62,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends client requests to a {@link SimBroker}, one method per request. */
 public final class SimClient {
+  /** A flush.messages that opts out of syncing. */
+  public static final String UNSYNCED = String.valueOf(Long.MAX_VALUE);
+
   private final SimBroker broker;
   private final VirtualClock clock;
 

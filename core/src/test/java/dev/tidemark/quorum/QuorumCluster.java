@@ -93,6 +93,7 @@ final class QuorumCluster {
               new ListedControllers(bootstrap, List.of()));
       QuorumMember member = new QuorumMember(machine, network, settings, truth);
       member.dir().create();
+      member.dir().syncName();
       if (votes) {
         QuorumBootstrap.write(member.dir(), voters, QuorumMember.LISTENER, WALL_MS);
       }

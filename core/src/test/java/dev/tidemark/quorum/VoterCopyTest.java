@@ -216,6 +216,7 @@ class VoterCopyTest {
           configOf(id, host.host(), listed.stream().map(QuorumVoter::address).toList(), listed);
       QuorumMember member = new QuorumMember(host, fresh.network, config, fresh.truth);
       member.dir().create();
+      member.dir().syncName();
       member.resolveToSelf("localhost");
       fresh.members.add(member);
       start(member);

@@ -53,6 +53,8 @@ class TransactionsTest {
       Map.of(
           "transaction.state.log.num.partitions", "2",
           "offsets.topic.num.partitions", "1",
+          // Transactions must then sync what they rely on by themselves.
+          "log.flush.interval.messages", SimClient.UNSYNCED,
           "transactional.id.expiration.ms", "100000",
           "transaction.remove.expired.transaction.cleanup.interval.ms", "10000");
 

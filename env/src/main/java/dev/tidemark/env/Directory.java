@@ -22,7 +22,10 @@ public interface Directory {
   /** The subdirectory {@code name}, which need not exist yet. */
   Directory directory(String name);
 
-  /** Creates this directory and any missing parents. Does nothing if it exists. */
+  /**
+   * Creates this directory and any missing parents. Does nothing if it exists. The parents are
+   * durable, and this directory after {@link #syncName}.
+   */
   void create() throws IOException;
 
   /** Opens a file; see {@link OpenMode}. */
@@ -65,14 +68,18 @@ public interface Directory {
   /** Makes the creations, renames and deletions in this directory survive a power loss. */
   void sync() throws IOException;
 
+  /** Makes this directory's own entry in its parent survive a power loss. */
+  void syncName() throws IOException;
+
   /** The size of this directory's volume in bytes. */
   long totalBytes() throws IOException;
 
   /**
-   * Syncs everything in and below this directory in one operation. Returns false if that is
-   * unsupported or not guaranteed; the caller must then sync each file. Blocks.
+   * Syncs this directory, and these subdirectories with all that they contain, in one operation.
+   * Returns false if that is unsupported, has failed, or would probably take longer than {@code
+   * separateSyncs} syncs. The caller must then sync each file, which reports any failure. Blocks.
    */
-  boolean syncAll() throws IOException;
+  boolean syncAll(List<String> subdirectories, int separateSyncs);
 
   /** The bytes available to an unprivileged user on this directory's volume. */
   long usableBytes() throws IOException;

@@ -27,6 +27,10 @@ public enum Probe {
   JOURNAL_FULL,
   /** The journal cannot be created or written. */
   JOURNAL_FAILS,
+  /** The journal gives disk space back. */
+  JOURNAL_SHRINKS,
+  /** One sync of the volume does the work of several flushes. */
+  FLUSHES_SHARE_A_SYNC,
   /** A follower that copies a backlog pauses until its disk has caught up. */
   CATCH_UP_AWAITS_DISK,
   /** A log is flushed before it has grown by a write-back step, because transactions commit. */

@@ -21,9 +21,9 @@ public interface Embedding {
     channel.force(!JournalReplay.isJournalFile(String.valueOf(path.getFileName())));
   }
 
-  /** Syncs everything in a directory with one call; returns false if that is not possible. */
-  default boolean syncAll(Path dir) {
-    return VolumeSync.of(dir);
+  /** Whether one sync of a whole volume may replace calls of {@link #sync}. */
+  default boolean syncsVolumes() {
+    return true;
   }
 
   /** Called after a file or directory was renamed, replacing any existing target. */

@@ -53,6 +53,7 @@ class LogFilesLincheckTest {
               List.of(),
               List.of(),
               null,
+              null,
               List.of(),
               false);
       Interleavings.Action sync = () -> assertThrows(IOException.class, flush::syncFiles);

@@ -2,6 +2,7 @@ package dev.tidemark.sim;
 
 import dev.tidemark.virtual.NodeClock;
 import dev.tidemark.virtual.SeededRandomness;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -28,7 +29,7 @@ record RunParameters(
     int maxDistanceMs,
     boolean prefersDefaults,
     boolean hasDefaults) {
-  private static final int PERCENT_SYNCS = 33;
+  private static final int PERCENT_SYNCS = 70;
 
   /** A segment must be able to hold a writer's largest batch. */
   private static final int MIN_SEGMENT_BYTES = 2_000;
@@ -45,6 +46,10 @@ record RunParameters(
   private static final int MAX_OFFSET_MS = 30_000;
   private static final int SYNCHRONIZED_OFFSET_MS = 50;
   private static final int MAX_DRIFT_PPM = 1_000;
+
+  /** Runs have few partitions, so some disks share even two syncs. Others share none. */
+  private static final List<Integer> MIN_SHARED_SYNCS = List.of(2, 2, 12, Integer.MAX_VALUE);
+
   private static final int PERCENT_COLD_DISKS = 25;
   private static final int MAX_CACHE_MISS_PERCENT = 40;
   private static final int HEARTBEATS_PER_SESSION = 5;
@@ -59,7 +64,7 @@ record RunParameters(
     // never catch up.
     boolean isFar = randomness.chance(50);
     return new RunParameters(
-        randomness.chance(PERCENT_SYNCS) || mustSync,
+        randomness.chance(PERCENT_SYNCS) || mustSync || hasDefaults,
         randomness.chance(60)
             ? MIN_SEGMENT_BYTES + randomness.nextInt(MAX_SHORT_SEGMENT_BYTES)
             : LONG_SEGMENT_BYTES,
@@ -79,6 +84,9 @@ record RunParameters(
   /** The nodes' {@code server.properties}. */
   Map<String, String> nodeConfigs() {
     Map<String, String> configs = new TreeMap<>(explicitConfigs());
+    if (!syncs) {
+      configs.put("log.flush.interval.messages", String.valueOf(Long.MAX_VALUE));
+    }
     if (hasDefaults) {
       configs.remove("replica.lag.time.max.ms");
       configs.remove("replica.fetch.max.bytes");
@@ -102,9 +110,7 @@ record RunParameters(
         "offsets.topic.num.partitions",
         "1",
         "tidemark.leader.isolation.timeout.ms",
-        "20000",
-        "log.flush.interval.messages",
-        syncs ? "1" : String.valueOf(Long.MAX_VALUE));
+        "20000");
   }
 
   /** The configs of the main topic. */
@@ -136,8 +142,8 @@ record RunParameters(
   }
 
   /**
-   * Draws a latency for each link, an offset and a drift for each clock, and a page cache miss rate
-   * for some disks.
+   * Draws a latency for each link, an offset and a drift for each clock, a page cache miss rate for
+   * some disks, and how each shares syncs.
    */
   void applyTo(SimulatedCluster cluster) {
     SeededRandomness randomness = cluster.randomness("distances");
@@ -145,7 +151,11 @@ record RunParameters(
     int maxOffsetMs =
         cluster.randomness("clocks").chance(50) ? MAX_OFFSET_MS : SYNCHRONIZED_OFFSET_MS;
     SeededRandomness caches = cluster.randomness("page caches");
+    SeededRandomness volumes = cluster.randomness("volumes");
     for (ClusterNode from : cluster.all()) {
+      from.machine()
+          .disk()
+          .shareSyncsFrom(MIN_SHARED_SYNCS.get(volumes.nextInt(MIN_SHARED_SYNCS.size())));
       if (caches.chance(PERCENT_COLD_DISKS)) {
         from.machine().disk().faults().cacheMissPercent(caches.nextInt(MAX_CACHE_MISS_PERCENT));
       }

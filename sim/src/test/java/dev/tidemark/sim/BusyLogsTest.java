@@ -25,7 +25,7 @@ class BusyLogsTest {
         new ClusterDriver(
             1, 2, Map.of("tidemark.log.writeback.bytes", String.valueOf(configuredBytes)));
     for (String topic : TOPICS) {
-      cluster.create(topic, List.of(1, 2));
+      cluster.create(topic, List.of(1, 2), "flush.messages", ClusterDriver.UNSYNCED);
       for (int i = 0; i < steps; i++) {
         var request = ClusterDriver.produceRequest(topic, -1, 5_000, "x".repeat(STEP_BYTES));
         cluster.awaitResult(
@@ -59,7 +59,8 @@ class BusyLogsTest {
   @Test
   void aDiskThatNeedsMinutesForABurstOfSegmentsIsNotTakenForHung() throws IOException {
     cluster = new ClusterDriver(1, 1);
-    cluster.create("a", List.of(1), "segment.bytes", "1048576");
+    cluster.create(
+        "a", List.of(1), "segment.bytes", "1048576", "flush.messages", ClusterDriver.UNSYNCED);
     cluster
         .faults(1)
         .syncCost(

@@ -24,7 +24,15 @@ class CatchUpOnSlowDiskTest {
     String step = String.valueOf(STEP_BYTES);
     cluster =
         new ClusterDriver(
-            1, 2, Map.of("tidemark.log.writeback.bytes", step, "replica.fetch.max.bytes", step));
+            1,
+            2,
+            Map.of(
+                "tidemark.log.writeback.bytes",
+                step,
+                "replica.fetch.max.bytes",
+                step,
+                "log.flush.interval.messages",
+                ClusterDriver.UNSYNCED));
     cluster.create("live", BOTH);
     for (String topic : topics) {
       cluster.create(topic, List.of(1));

@@ -38,7 +38,13 @@ class CleanShutdownTest {
   @Test
   void aRollEndsBeforeAnotherThreadClosesItsLog() throws IOException {
     ClusterDriver cluster = new ClusterDriver(1, 1);
-    cluster.create(TOPIC, List.of(1), "internal.segment.bytes", "1024");
+    cluster.create(
+        TOPIC,
+        List.of(1),
+        "internal.segment.bytes",
+        "1024",
+        "flush.messages",
+        ClusterDriver.UNSYNCED);
     assertThat(cluster.produceAll(1, TOPIC, "x".repeat(600))).isEqualTo(Errors.NONE);
     PartitionLog log = cluster.leader(1, TOPIC).log();
     var _ = cluster.produce(1, TOPIC, 1, 5_000, "x".repeat(600));

@@ -57,6 +57,9 @@ import org.jspecify.annotations.Nullable;
  * 1 to n and one controller.
  */
 final class ClusterDriver {
+  /** A flush.messages that opts out of syncing. */
+  static final String UNSYNCED = String.valueOf(Long.MAX_VALUE);
+
   static final long CHECKPOINT_INTERVAL_MS = 5_000;
 
   private static final Map<String, String> DEFAULTS =

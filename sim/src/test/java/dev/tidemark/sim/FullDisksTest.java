@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** All disks fill while all records are in the active segment, and deleting records frees them. */
 class FullDisksTest {
+  private static final String UNSYNCED = "flush.messages=" + Long.MAX_VALUE;
   private static final int BATCH_BYTES = 100_000;
   private static final int FREE_BYTES = 4_000_000;
 
@@ -114,7 +115,7 @@ class FullDisksTest {
             Stream.of(
                 Arguments.of(disks, -1, ""),
                 Arguments.of(disks, 1, ""),
-                Arguments.of(disks, -1, "flush.messages=1")));
+                Arguments.of(disks, -1, UNSYNCED)));
   }
 
   @ParameterizedTest
@@ -142,7 +143,7 @@ class FullDisksTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"30, -1, ''", "30, -1, flush.messages=1", "930, 1, ''"})
+  @CsvSource({"30, -1, ''", "30, -1, " + UNSYNCED, "930, 1, ''"})
   void aLeaderThatHasReopenedItsLogStillReportsTheLatestOffset(
       String extraBatches, int acks, String config) {
     fill(extraBatches, acks, config);
@@ -155,7 +156,7 @@ class FullDisksTest {
 
   @Test
   void anotherLeaderDoesNotReportALowerOffsetThanItsPredecessor() {
-    fill("210", -1, "");
+    fill("210", -1, UNSYNCED);
 
     var leader = cluster.leader(3, "t");
     assertThat(leader.highWatermark()).isLessThan(cluster.highWatermark(1, "t"));

@@ -135,6 +135,7 @@ class HealingTest {
             .isEqualTo(Errors.NONE);
       }
     }
+    cluster.runForMs(2 * MINUTE_MS); // until the journal has given its space back
     cluster.faults(3).capacityBytes(cluster.broker(3).machine().disk().usedBytes() * 100 / 87);
     enable();
     cluster.runForMs(5 * MINUTE_MS);

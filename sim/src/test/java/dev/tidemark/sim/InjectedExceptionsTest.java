@@ -45,9 +45,9 @@ class InjectedExceptionsTest {
   void aLeaderWhoseSyncWasNotStartedIsReopened() throws IOException {
     ClusterDriver cluster = new ClusterDriver(1, 1);
     cluster.create("a", List.of(1), "flush.messages", "1");
-    setTrap(cluster.broker(1), "PartitionLeader", PortCall.BACKGROUND);
+    setTrap(cluster.broker(1), "FlushQueue", PortCall.BACKGROUND);
 
-    assertThat(cluster.produceAll(1, "a", "x")).isEqualTo(Errors.UNKNOWN_SERVER_ERROR);
+    assertThat(cluster.produceAll(1, "a", "x")).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
     cluster.runForMs(5_000);
 
     assertThat(cluster.produceAll(1, "a", "y")).isEqualTo(Errors.NONE);
@@ -59,7 +59,7 @@ class InjectedExceptionsTest {
   void aSyncThatWasNotStartedIsNotTakenForAHungDisk() throws IOException {
     ClusterDriver cluster = new ClusterDriver(1, 1);
     cluster.create("a", List.of(1), "flush.messages", "1");
-    ExceptionTrap trap = setTrap(cluster.broker(1), "PartitionLeader", PortCall.BACKGROUND);
+    ExceptionTrap trap = setTrap(cluster.broker(1), "FlushQueue", PortCall.BACKGROUND);
 
     cluster.produceAll(1, "a", "x");
     cluster.runForMs(5_000);

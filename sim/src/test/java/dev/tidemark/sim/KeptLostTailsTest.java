@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.tidemark.replica.losttail.LostTailEntry;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
@@ -108,7 +109,8 @@ class KeptLostTailsTest {
 
   @Test
   void aLongTailOnASlowDiskHoldsUpNoOtherPartition() throws IOException {
-    ClusterDriver cluster = new ClusterDriver(6, 3);
+    ClusterDriver cluster =
+        new ClusterDriver(6, 3, Map.of("log.flush.interval.messages", ClusterDriver.UNSYNCED));
     cluster.create("t", List.of(1, 2), "min.insync.replicas", "1");
     cluster.create("alone", List.of(1), "min.insync.replicas", "1");
     cluster.cut(1, 2);

@@ -26,7 +26,14 @@ class ShortenedLogTest {
         new ClusterDriver(1, 2, Map.of("replica.high.watermark.checkpoint.interval.ms", "60000"));
     node = cluster.broker(1);
     cluster.create(
-        "t", List.of(1, 2), "min.insync.replicas", "2", "unclean.leader.election.enable", "true");
+        "t",
+        List.of(1, 2),
+        "min.insync.replicas",
+        "2",
+        "unclean.leader.election.enable",
+        "true",
+        "flush.messages",
+        ClusterDriver.UNSYNCED);
     assertThat(cluster.produceAll(1, "t", "a", "b", "c")).isEqualTo(Errors.NONE);
     cluster.runForMs(CHECKPOINTED_MS);
     cluster.broker(2).kill();

@@ -35,7 +35,7 @@ class SyncsBesideBusyLogsTest {
   @Test
   void writeBackTakesSmallStepsOnlyBesideTransactions() throws IOException {
     start(Map.of(), 0);
-    cluster.create("other", ONE);
+    cluster.create("other", ONE, "flush.messages", ClusterDriver.UNSYNCED);
     var producer = startTransactions("other");
     assertThat(largestSyncBytes(1, () -> commit(producer, "other")))
         .isBetween(1_000_000L, 1_200_000L);
@@ -47,7 +47,7 @@ class SyncsBesideBusyLogsTest {
   @Test
   void aDiskWithSlowSyncsGoesBackToFullSteps() throws IOException {
     start(Map.of(), 0);
-    cluster.create("other", ONE);
+    cluster.create("other", ONE, "flush.messages", ClusterDriver.UNSYNCED);
     var producer = startTransactions("other");
     largestSyncBytes(20, () -> commit(producer, "other"));
     assertThat(largestSyncBytes(20, () -> commit(producer, "other"))).isGreaterThan(6_000_000);
@@ -57,7 +57,7 @@ class SyncsBesideBusyLogsTest {
   void smallStepsDoNotQueue() throws IOException {
     start(Map.of("tidemark.log.writeback.bytes", "80000"), 0);
     List<String> topics = IntStream.range(0, 8).mapToObj(i -> "busy" + i).toList();
-    topics.forEach(topic -> cluster.create(topic, ONE));
+    topics.forEach(topic -> cluster.create(topic, ONE, "flush.messages", ClusterDriver.UNSYNCED));
     startTransactions("busy");
     topics.forEach(topic -> write(topic, 10_000));
     cluster.runForMs(1_000);
@@ -80,7 +80,7 @@ class SyncsBesideBusyLogsTest {
 
   private void start(Map<String, String> settings, int syncedTopics) throws IOException {
     cluster = new ClusterDriver(1, 1, settings);
-    cluster.create("busy", ONE);
+    cluster.create("busy", ONE, "flush.messages", ClusterDriver.UNSYNCED);
     for (int i = 0; i < syncedTopics; i++) {
       cluster.create("synced" + i, ONE, "flush.messages", "1");
       for (int warmUp = 0; warmUp < 4; warmUp++) {

@@ -130,6 +130,13 @@ final class DirectoryInode {
     }
   }
 
+  /** Those of the files directly in this directory. */
+  long unsyncedBytes() {
+    return entries.values().stream()
+        .mapToLong(entry -> entry instanceof Inode file ? file.unsyncedBytes() : 0)
+        .sum();
+  }
+
   long usedBytes() {
     long bytes = 0;
     for (Map.Entry<String, Object> entry : entries.entrySet()) {

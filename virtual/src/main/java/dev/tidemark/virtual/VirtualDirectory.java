@@ -6,6 +6,7 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.DirectoryNotEmptyException;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -100,19 +101,17 @@ final class VirtualDirectory implements Directory {
     requireAlive();
     disk.onDirectoryOpened(path);
     DirectoryInode dir = root;
-    for (String name : pathNames) {
-      if (!name.isEmpty()) {
-        DirectoryInode next = dir.directoryIfAny(disk.spelling(dir, name));
-        if (next == null) {
-          disk.faults().before(DiskFaults.Change.CREATE, path);
-          next = new DirectoryInode();
-          dir.put(name, next);
-          // Losing the directory's entry would lose all its synced files, so callers rely on this
-          // sync.
+    for (int i = 1; i < pathNames.length; i++) {
+      DirectoryInode next = dir.directoryIfAny(disk.spelling(dir, pathNames[i]));
+      if (next == null) {
+        disk.faults().before(DiskFaults.Change.CREATE, path);
+        next = new DirectoryInode();
+        dir.put(pathNames[i], next);
+        if (i < pathNames.length - 1) {
           dir.sync();
         }
-        dir = next;
       }
+      dir = next;
     }
   }
 
@@ -208,11 +207,30 @@ final class VirtualDirectory implements Directory {
   }
 
   @Override
-  public boolean syncAll() throws IOException {
-    DirectoryInode dir = resolve();
-    disk.faults().before(DiskFaults.Change.SYNC_DIRECTORY, path());
-    dir.syncAll();
-    return true;
+  public void syncName() throws IOException {
+    String parent = path.substring(0, Math.max(0, path.lastIndexOf('/')));
+    new VirtualDirectory(disk, root, parent, incarnation).sync();
+  }
+
+  @Override
+  public boolean syncAll(List<String> subdirectories, int separateSyncs) {
+    if (!disk.sharesSyncs(separateSyncs)) {
+      return false;
+    }
+    try {
+      DirectoryInode dir = resolve();
+      List<DirectoryInode> below = new ArrayList<>();
+      for (String name : subdirectories) {
+        below.add(new VirtualDirectory(disk, root, path + "/" + name, incarnation).resolve());
+      }
+      disk.faults().spendOnSync(below.stream().mapToLong(DirectoryInode::unsyncedBytes).sum());
+      disk.faults().before(DiskFaults.Change.SYNC_DIRECTORY, path());
+      dir.sync();
+      below.forEach(DirectoryInode::syncAll);
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   @Override

@@ -41,6 +41,8 @@ public final class VirtualDisk {
   private int peakOpenFiles;
   private int slicesInUse;
   private int powerLosses;
+  private int minSharedSyncs = 12;
+  private boolean hasDroppedPages;
   private final Map<String, Long> accesses = new HashMap<>();
 
   /** A disk whose partial writes are drawn from {@code seed}. */
@@ -65,6 +67,16 @@ public final class VirtualDisk {
         : name;
   }
 
+  /** Sets from how many separate syncs on {@link Directory#syncAll} replaces them. */
+  public void shareSyncsFrom(int separateSyncs) {
+    minSharedSyncs = separateSyncs;
+  }
+
+  /** As on a server, one failed write-back ends that for the process. */
+  boolean sharesSyncs(int separateSyncs) {
+    return separateSyncs >= minSharedSyncs && !hasDroppedPages;
+  }
+
   public DiskFaults faults() {
     return faults;
   }
@@ -72,6 +84,7 @@ public final class VirtualDisk {
   /** Ends the process. Its unsynced writes stay in the page cache. */
   public void processKill() {
     dropped.clear();
+    hasDroppedPages = false;
     incarnation++;
     openFiles = 0;
     slicesInUse = 0;
@@ -100,6 +113,7 @@ public final class VirtualDisk {
   }
 
   void onPagesDropped(String path, Inode file) {
+    hasDroppedPages = true;
     if (evictingPrefix != null && path.startsWith(evictingPrefix)) {
       dropped.put(path, file);
     }
@@ -107,6 +121,7 @@ public final class VirtualDisk {
 
   /** Drops a file's unsynced pages. As on Linux, each open handle gets one failed sync. */
   public void dropUnsyncedPages(String path) {
+    hasDroppedPages = true;
     file(path).writeBackFailed();
     dropped.put(path, file(path));
   }

@@ -66,8 +66,7 @@ record LogDirTree(Path root, List<String> directories, List<String> files, long 
   /** Makes the whole tree survive a power loss. */
   void sync() throws IOException {
     System.err.println("Syncing " + root);
-    FileDirectory top = new FileDirectory(root);
-    if (top.syncAll()) {
+    if (FileDirectory.syncVolumeOf(root)) {
       return;
     }
     for (String file : files) {
@@ -77,6 +76,6 @@ record LogDirTree(Path root, List<String> directories, List<String> files, long 
     for (String directory : directories) {
       new FileDirectory(root.resolve(directory)).sync();
     }
-    top.sync();
+    new FileDirectory(root).sync();
   }
 }

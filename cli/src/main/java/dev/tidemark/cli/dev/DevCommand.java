@@ -48,7 +48,8 @@ public final class DevCommand implements Callable<Integer> {
 
   @Option(
       names = "--ephemeral",
-      description = "Keep the data in a temporary directory that is deleted on exit.")
+      description =
+          "Keep the data in a temporary directory that is deleted on exit, and do not wait for syncs.")
   boolean ephemeral;
 
   @Option(

@@ -125,6 +125,9 @@ public final class DevRun {
         id -> {
           Map<String, String> all = new LinkedHashMap<>(link);
           all.putAll(DevHttp.registryConfigs(options, id));
+          if (options.ephemeral()) { // nothing is read again after a power loss
+            all.put("log.flush.interval.messages", String.valueOf(Long.MAX_VALUE));
+          }
           return all;
         };
     if (options.brokers() == 1 && !options.secure() && !DevCluster.existsIn(dir)) {

@@ -105,7 +105,7 @@ public final class ConfigDescriptions {
         ServerTopicConfigSynonyms.ALL_TOPIC_CONFIG_SYNONYMS.getOrDefault(key.name, List.of());
     for (ConfigSynonym synonym : synonyms) {
       ConfigKey broker = BrokerKeys.find(synonym.name());
-      String text = broker == null ? null : ConfigDescription.defaultOf(broker);
+      String text = broker == null ? null : brokerDefault(broker);
       if (text != null) {
         return new Level(synonym.name(), value, text, ConfigSource.DEFAULT_CONFIG);
       }

@@ -92,8 +92,13 @@ final class CleanedDirectory implements Directory {
   }
 
   @Override
-  public boolean syncAll() throws IOException {
-    return dir.syncAll();
+  public void syncName() throws IOException {
+    dir.syncName();
+  }
+
+  @Override
+  public boolean syncAll(List<String> subdirectories, int separateSyncs) {
+    return dir.syncAll(subdirectories, separateSyncs);
   }
 
   @Override

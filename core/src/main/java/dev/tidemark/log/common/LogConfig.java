@@ -7,6 +7,9 @@ import java.util.function.Consumer;
  * {@code withX} returns a modified copy. The caller validates the values.
  */
 public final class LogConfig implements Cloneable {
+  /** The flush.messages that syncs each record before it is acknowledged. */
+  public static final long SYNC_EACH = 1;
+
   private static final long DAY_MS = 86_400_000;
   private static final LogConfig DEFAULTS = new LogConfig();
 
@@ -58,7 +61,7 @@ public final class LogConfig implements Cloneable {
 
   /** Whether records are synced before they are acknowledged: flush.messages = 1. */
   public boolean syncBeforeAck() {
-    return flushMessages == 1;
+    return flushMessages == SYNC_EACH;
   }
 
   /** tidemark.restore; empty for none. */

@@ -84,6 +84,13 @@ public final class DeferredRenames extends ForwardingDirectory {
     }
   }
 
+  /** Makes every change that a sync of this directory would make first. */
+  public void settle() throws IOException {
+    if (ready() instanceof NewLogDirectory lazy) {
+      lazy.create();
+    }
+  }
+
   public boolean hasFailed() {
     return steps.stream().anyMatch(pending -> pending.failure != null);
   }

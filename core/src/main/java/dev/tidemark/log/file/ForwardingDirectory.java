@@ -102,13 +102,18 @@ public abstract class ForwardingDirectory implements Directory {
   }
 
   @Override
+  public void syncName() throws IOException {
+    ready().syncName();
+  }
+
+  @Override
   public long totalBytes() throws IOException {
     return ready().totalBytes();
   }
 
   @Override
-  public boolean syncAll() throws IOException {
-    return ready().syncAll();
+  public boolean syncAll(List<String> subdirectories, int separateSyncs) {
+    return false; // only a sync of its own can report that the directory is not ready
   }
 
   @Override

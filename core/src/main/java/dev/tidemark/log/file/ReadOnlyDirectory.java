@@ -97,7 +97,12 @@ public record ReadOnlyDirectory(Directory directory) implements Directory {
   }
 
   @Override
-  public boolean syncAll() throws IOException {
+  public void syncName() throws IOException {
     throw rejected();
+  }
+
+  @Override
+  public boolean syncAll(List<String> subdirectories, int separateSyncs) {
+    return false;
   }
 }

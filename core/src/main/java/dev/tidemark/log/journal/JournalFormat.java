@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The layout of a journal file: a {@link Header} and a {@link MinSize} in the first block, and then
- * a ring of frames. A frame is a {@link Frame} header followed by {@link JournalEntry entries}. It
- * starts at a block boundary, so that a torn write cannot damage an earlier frame. Numbers are
+ * frames in any order. A frame is a {@link Frame} header followed by {@link JournalEntry entries}.
+ * It starts at a block boundary, so that a torn write cannot damage an earlier frame. Numbers are
  * big-endian.
  */
 public final class JournalFormat {
@@ -85,6 +85,14 @@ public final class JournalFormat {
 
     public void writeTo(LogFile file) throws IOException {
       file.write(encode(), Header.BYTES);
+    }
+
+    /** Durably truncates the file to this size, which needs no free space. */
+    public void shorten(LogFile file) throws IOException {
+      writeTo(file);
+      file.sync();
+      file.truncate(bytes);
+      file.sync();
     }
   }
 

@@ -102,10 +102,7 @@ public final class JournalReplay {
   /** Durably removes all frames, which needs no free space. */
   public static void empty(Directory logDir, String name) throws IOException {
     try (LogFile file = logDir.open(name, Directory.OpenMode.READ_WRITE)) {
-      JournalFormat.MinSize.EMPTY.writeTo(file);
-      file.sync();
-      file.truncate(JournalFormat.MinSize.END);
-      file.sync();
+      JournalFormat.MinSize.EMPTY.shorten(file);
     }
   }
 
@@ -301,10 +298,12 @@ public final class JournalReplay {
     });
   }
 
-  /** Takes all logs through each step together, so that the file system can share its commits. */
+  /** Takes all logs through each step together, so that they can share its sync. */
   private Map<LogId, IOException> finish(boolean checksForLostMarks) {
     forEachTarget(JournalTarget::writePending);
-    forEachTarget(JournalTarget::sync);
+    if (!syncTogether()) {
+      forEachTarget(JournalTarget::sync);
+    }
     if (checksForLostMarks) {
       forEachPartition(JournalReplay::checkForLostMark);
     }
@@ -312,7 +311,9 @@ public final class JournalReplay {
     forEachPartition((id, log, partition) ->
         endMarks(partition, log.targets.keySet().stream().map(MarkFiles::fileName).toList()));
     // Even without a change, or a power loss could bring back a mark or segment that is gone now.
-    forEachPartition((id, log, partition) -> partition.sync());
+    if (!syncTogether()) {
+      forEachPartition((id, log, partition) -> partition.sync());
+    }
     Map<LogId, IOException> failed = new LinkedHashMap<>();
     logs.forEach((id, log) -> {
       if (log.failure != null) {
@@ -320,6 +321,13 @@ public final class JournalReplay {
       }
     });
     return failed;
+  }
+
+  /** Returns false if each log must be synced, as when one was moved to another log directory. */
+  private boolean syncTogether() {
+    List<String> names = new ArrayList<>();
+    forEachPartition((id, log, partition) -> names.add(id.dirName()));
+    return names.size() > 1 && logDir.syncAll(names, names.size());
   }
 
   private static void checkForLostMark(LogId id, Restored log, Directory partition)

@@ -84,6 +84,7 @@ final class LogReopening {
       Directory partition = logDir.directory().directory(id.dirName());
       partition.create();
       ManifestFile.expectEnd(partition, before.expectedEndOffset());
+      partition.syncName();
     }
     return opener.open();
   }

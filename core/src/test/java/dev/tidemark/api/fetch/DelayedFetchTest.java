@@ -112,8 +112,8 @@ class DelayedFetchTest {
 
   @Test
   void theFetchOfADisconnectedClientIsRemoved() {
-    int timers = broker.timers();
     client().produce(TOPIC, 1);
+    int timers = broker.timers();
     SimExchange fetch = parked(SimFetch.of(TOPIC, 0).waitFor(2 * batchBytes, LONG_MS));
     assertThat(broker.timers()).isEqualTo(timers + 1);
     fetch.abandon();

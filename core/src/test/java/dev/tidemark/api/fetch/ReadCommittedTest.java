@@ -37,7 +37,7 @@ class ReadCommittedTest {
   @BeforeEach
   void start() throws IOException {
     broker = SimBroker.formatted(disk, clock);
-    assertThat(client().create(TOPIC)).isEqualTo(Errors.NONE);
+    assertThat(client().create(TOPIC, "flush.messages", SimClient.UNSYNCED)).isEqualTo(Errors.NONE);
   }
 
   private SimClient client() {

@@ -14,7 +14,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** {@code flush.messages=1} on a complete broker. */
+/** Syncing before the acknowledgment, and opting out of it, on a complete broker. */
 class SyncingTopicTest {
   private static final String TOPIC = "events";
   private static final int POWER_LOSSES = 8;
@@ -46,9 +46,9 @@ class SyncingTopicTest {
 
   @Test
   void disablingSyncsCompletesWaitingProduceRequests() {
-    client().create(TOPIC, "flush.messages", "1");
+    client().create(TOPIC);
     SimExchange waiting = sendUnsynced();
-    assertThat(client().alter(TOPIC, "flush.messages", null)).isEqualTo(Errors.NONE);
+    assertThat(client().alter(TOPIC, "flush.messages", SimClient.UNSYNCED)).isEqualTo(Errors.NONE);
     assertThat(waiting.hasResponse()).isTrue();
     assertThat(SimClient.acknowledged(waiting).errorCode()).isEqualTo(Errors.NONE.code());
     assertThat(client().latest(TOPIC)).isEqualTo(1);
@@ -60,7 +60,7 @@ class SyncingTopicTest {
     for (long powerLoss = 0; powerLoss < POWER_LOSSES; powerLoss++) {
       disk = new VirtualDisk(1);
       start();
-      client().create(TOPIC, "flush.messages", "1");
+      client().create(TOPIC);
       SimExchange _ = sendUnsynced();
       broker = broker.killedAndStarted();
       assertThat(client().latest(TOPIC)).isEqualTo(1);
@@ -74,7 +74,7 @@ class SyncingTopicTest {
     for (long powerLoss = 0; powerLoss < POWER_LOSSES; powerLoss++) {
       disk = new VirtualDisk(1);
       start();
-      client().create(TOPIC);
+      client().create(TOPIC, "flush.messages", SimClient.UNSYNCED);
       client().produce(TOPIC, 3);
       syncFromNowOn();
       broker.advanceMs(61_000);
@@ -88,7 +88,7 @@ class SyncingTopicTest {
     broker = broker.killedAndStarted();
     broker.advanceMs(30_000);
     int idle = disk.openFiles();
-    client().create(TOPIC);
+    client().create(TOPIC, "flush.messages", SimClient.UNSYNCED);
     syncFromNowOn();
     client().produce(TOPIC, 4);
     broker = broker.killedAndStarted();

@@ -108,7 +108,7 @@ class AlteredTopicTest {
     assertThat(sent.hasResponse()).isFalse();
     broker.release();
     assertThat(SimClient.acknowledged(sent).baseOffset()).isEqualTo(1);
-    alter("flush.messages", null);
+    alter("flush.messages", SimClient.UNSYNCED);
     broker.hold(PartitionLeader.SYNCS);
     assertThat(client().produce(TOPIC, 1)).isEqualTo(Errors.NONE);
   }
@@ -119,7 +119,7 @@ class AlteredTopicTest {
     broker.hold(PartitionLeader.SYNCS);
     SimExchange sent = client().send(TOPIC, large());
     assertThat(sent.hasResponse()).isFalse();
-    alter("flush.messages", null);
+    alter("flush.messages", SimClient.UNSYNCED);
     broker.release();
     assertThat(SimClient.acknowledged(sent).errorCode()).isEqualTo(Errors.NONE.code());
   }

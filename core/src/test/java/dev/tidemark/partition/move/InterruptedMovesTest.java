@@ -347,6 +347,7 @@ class InterruptedMovesTest {
   void aSourceThatIsEmptiedDuringItsMoveStillMoves() throws Exception {
     atEachStepOfAMove(
         () -> {
+          client().alter(TOPIC, "flush.messages", SimClient.UNSYNCED); // or the record outlasts it
           client().startProduce(TOPIC);
           client().startDeletingRecords(TOPIC);
           client().latest(TOPIC);

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -96,9 +97,19 @@ public final class FileDirectory implements Directory {
   @Override
   public void create() throws IOException {
     try {
+      createParent();
       openFiles.retrying(location(), () -> FileAccess.createDirectories(location()));
     } catch (IOException e) {
       throw FileOperationException.of("create the directory", location(), e);
+    }
+  }
+
+  private void createParent() throws IOException {
+    Path parent = location().getParent();
+    if (parent != null && Files.notExists(parent, LinkOption.NOFOLLOW_LINKS)) {
+      FileDirectory missing = new FileDirectory(parent, openFiles);
+      missing.create();
+      missing.syncName();
     }
   }
 
@@ -238,6 +249,16 @@ public final class FileDirectory implements Directory {
   }
 
   @Override
+  public void syncName() throws IOException {
+    Path parent = location().getParent();
+    // Above the top, the user may have no access, or the file system may be read-only.
+    if (parent != null
+        && (!location().equals(root) || (Files.isReadable(parent) && Files.isWritable(parent)))) {
+      new FileDirectory(parent, openFiles).sync();
+    }
+  }
+
+  @Override
   public long totalBytes() throws IOException {
     try {
       return Files.getFileStore(location()).getTotalSpace();
@@ -247,8 +268,18 @@ public final class FileDirectory implements Directory {
   }
 
   @Override
-  public boolean syncAll() {
-    return openFiles.syncAll(location());
+  public boolean syncAll(List<String> subdirectories, int separateSyncs) {
+    return openFiles.syncAll(location(), subdirectories, separateSyncs);
+  }
+
+  /**
+   * Syncs the volume of a tree that a command has just written. Returns false if each file must be
+   * synced instead.
+   */
+  public static boolean syncVolumeOf(Path tree) {
+    try (VolumeSync volume = VolumeSync.open(tree)) {
+      return volume != null && volume.trySync(List.of(), Integer.MAX_VALUE);
+    }
   }
 
   @Override

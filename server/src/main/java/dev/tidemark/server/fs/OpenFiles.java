@@ -11,7 +11,10 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
@@ -26,6 +29,7 @@ public final class OpenFiles {
   private final NavigableMap<String, OpenFile> files = new ConcurrentSkipListMap<>();
 
   private final List<DiskReserve> reserves = new CopyOnWriteArrayList<>();
+  private final Map<Path, VolumeSync> volumes = new ConcurrentHashMap<>();
   private final Embedding embedding;
   private final DescriptorPool descriptors;
 
@@ -207,13 +211,29 @@ public final class OpenFiles {
     }
   }
 
-  /** Syncs everything in a directory with one call; returns false if that is not possible. */
-  boolean syncAll(Path dir) {
-    return embedding.syncAll(dir);
+  /** Lets {@link #syncAll} work in this directory. Call before anything is written there. */
+  void watchVolume(Path dir) {
+    if (embedding.syncsVolumes()) {
+      volumes.computeIfAbsent(dir, VolumeSync::open);
+    }
+  }
+
+  /** See {@link dev.tidemark.env.Directory#syncAll}. */
+  boolean syncAll(Path dir, List<String> subdirectories, int separateSyncs) {
+    VolumeSync volume = volumes.get(dir);
+    return volume != null && volume.trySync(subdirectories, separateSyncs);
+  }
+
+  /** Releases what {@link #watchVolume} has opened. */
+  public void closeVolumes() {
+    for (Path dir : volumes.keySet()) {
+      Optional.ofNullable(volumes.remove(dir)).ifPresent(VolumeSync::close);
+    }
   }
 
   /** Closes all files, as a process exit does. Any later use of them fails. */
   public void close() throws IOException {
+    closeVolumes();
     for (OpenFile file : List.copyOf(files.values())) {
       file.close();
     }

@@ -32,6 +32,7 @@ public final class UsableLogDirs {
         logDir.create();
         locks.add(LogDirLock.acquire(Path.of(logDir.path())));
         LogDirIdentity.read(logDir);
+        files.watchVolume(Path.of(logDir.path()));
         usable.add(logDir);
       } catch (FileOperationException e) {
         if (usable.isEmpty()) {

@@ -524,6 +524,7 @@ public final class BrokerProcess {
     steps.add(callers::close);
     steps.add(stores::close);
     steps.add(tls::close);
+    steps.add(files::closeVolumes);
     Collections.reverse(locks);
     locks.forEach(lock -> steps.add(lock::close));
     runAll(steps.iterator());

@@ -46,7 +46,7 @@ final class NodeHooks implements Embedding {
   }
 
   @Override
-  public boolean syncAll(Path dir) {
+  public boolean syncsVolumes() {
     return false; // so that each file is synced individually
   }
 

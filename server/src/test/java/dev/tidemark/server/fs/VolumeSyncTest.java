@@ -1,8 +1,7 @@
-package dev.tidemark.server;
+package dev.tidemark.server.fs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.tidemark.server.fs.FileDirectory;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,7 +28,7 @@ class VolumeSyncTest {
 
   @Test
   void aMissingDirectoryDoesNotCountAsSynced() {
-    assertThat(VolumeSync.of(folder.resolve("missing"))).isFalse();
+    assertThat(FileDirectory.syncVolumeOf(folder.resolve("missing"))).isFalse();
   }
 
   @Test
