@@ -120,6 +120,7 @@ public final class Controller {
   private final ConfigAlteration configAlteration;
   private final ConfigEffects configEffects;
   private final DelayedElectLeaders delayedElections;
+  private final ProducerIdBlocks producerIds;
   private final Shard control;
   private Consumer<Leadership> leaderListener = current -> {};
   private List<ApiMessageAndVersion> bootstrapRecords = List.of();
@@ -176,6 +177,9 @@ public final class Controller {
     this.configAlteration =
         new ConfigAlteration(new ConfigRules(config.properties()), context.policy());
     this.configEffects = new ConfigEffects(context);
+    this.producerIds =
+        new ProducerIdBlocks(
+            brokerConfig.clusterId(), control.clock(), control.randomness().fork("producer-ids"));
   }
 
   /**
@@ -403,7 +407,7 @@ public final class Controller {
   /** Reserves producer ids that no other broker hands out. */
   public void allocateProducerIds(int brokerId, long brokerEpoch, Reply<ProducerIdsBlock> reply) {
     loop.decideForBroker(
-        brokerId, current -> ProducerIdBlocks.decide(current, brokerId, brokerEpoch), reply);
+        brokerId, current -> producerIds.decide(current, brokerId, brokerEpoch), reply);
   }
 
   private void retryElection(PartitionKey key) {

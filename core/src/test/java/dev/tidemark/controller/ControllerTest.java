@@ -377,8 +377,7 @@ class ControllerTest {
     CapturedReply<ProducerIdsBlock> stale = new CapturedReply<>();
     controller.allocateProducerIds(1, epoch - 1, stale);
 
-    assertThat(first.get().firstProducerId()).isZero();
-    assertThat(second.get().firstProducerId()).isEqualTo(1000);
+    assertThat(second.get().firstProducerId()).isGreaterThan(first.get().lastProducerId());
     assertThat(stale.failure).isNotNull();
   }
 

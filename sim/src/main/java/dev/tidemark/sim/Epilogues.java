@@ -17,6 +17,7 @@ record Epilogues(
   private static final int PERCENT_RECOVERIES = 15;
   private static final int PERCENT_RETURNS = 20;
   private static final int PERCENT_CONDITIONAL = 15;
+  private static final int PERCENT_REWINDS = 10;
   private static final int PERCENT_TIERING = 30;
 
   static boolean hasTiering(long seed) {
@@ -41,6 +42,9 @@ record Epilogues(
     }
     if (coverage.addIf(Feature.CONDITIONAL_APPENDS, randomness.chance(PERCENT_CONDITIONAL))) {
       report("conditional appends", new ConditionalWriters(seed, lines).run());
+    }
+    if (coverage.addIf(Feature.REWOUND_CLUSTER, randomness.chance(PERCENT_REWINDS))) {
+      report("rewound cluster", new RewoundCluster(seed, lines).run());
     }
     if (coverage.addIf(Feature.TIERING, hasTiering(seed))) {
       report("tiering", new TieredHistory(seed, lines).run());

@@ -31,6 +31,8 @@ public enum Feature {
   MOVED_VOTERS,
   /** The run ends with a disk that is cloned, moved or replaced, or that returns after a move. */
   RETURNING_DISKS,
+  /** The run ends with a cluster that is restored or formed again, twice. */
+  REWOUND_CLUSTER,
   /** Partitions expire transactional producers between their transactions. */
   EXPIRING_PRODUCERS,
   /** A compacted topic whose tombstones expire. */

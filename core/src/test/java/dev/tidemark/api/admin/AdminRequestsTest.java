@@ -302,9 +302,11 @@ class AdminRequestsTest {
 
   @Test
   void each_idempotent_producer_gets_an_id_of_its_own_also_across_blocks() {
-    for (long expected = 0; expected < 2100; expected++) {
+    long last = -1;
+    for (int producer = 0; producer < 2100; producer++) {
       InitProducerIdResponseData answer = initProducerId(null);
-      assertThat(answer.producerId()).isEqualTo(expected);
+      assertThat(answer.producerId()).isGreaterThan(last);
+      last = answer.producerId();
       assertThat(answer.producerEpoch()).isZero();
     }
   }

@@ -16,6 +16,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -33,7 +35,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientResponses implements Consumer<SentFrame> {
   private static final Set<ApiKeys> CHECKED =
-      EnumSet.of(ApiKeys.PRODUCE, ApiKeys.FETCH, ApiKeys.LIST_OFFSETS, ApiKeys.DELETE_RECORDS);
+      EnumSet.of(
+          ApiKeys.PRODUCE,
+          ApiKeys.FETCH,
+          ApiKeys.LIST_OFFSETS,
+          ApiKeys.DELETE_RECORDS,
+          ApiKeys.INIT_PRODUCER_ID);
 
   /** Looks up the model of a partition. */
   interface Models {
@@ -66,6 +73,7 @@ public final class ClientResponses implements Consumer<SentFrame> {
   private final Models models;
   private final Violations violations;
   private final Predicate<String> isNode;
+  private final IssuedProducerIds producerIds;
   private final Map<Key, Request> inFlight = new HashMap<>();
   private final List<Exchange> unchecked = new ArrayList<>();
 
@@ -73,6 +81,7 @@ public final class ClientResponses implements Consumer<SentFrame> {
     this.models = models;
     this.violations = violations;
     this.isNode = isNode;
+    this.producerIds = new IssuedProducerIds(violations);
   }
 
   @Override
@@ -164,6 +173,8 @@ public final class ClientResponses implements Consumer<SentFrame> {
       checkProduce(exchange, produce, (ProduceResponseData) exchange.response);
     } else if (request instanceof ListOffsetsRequestData list) {
       checkOffsets(exchange, list, (ListOffsetsResponseData) exchange.response);
+    } else if (request instanceof InitProducerIdRequestData init) {
+      producerIds.onResponse(init, (InitProducerIdResponseData) exchange.response);
     }
   }
 

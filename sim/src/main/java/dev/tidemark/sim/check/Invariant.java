@@ -56,6 +56,8 @@ public enum Invariant {
   HIGH_WATERMARK_WITHIN_LOG,
   /** Replicas with equal logs have the same producer state, since any of them may lead next. */
   SAME_PRODUCERS,
+  /** No producer id goes to two producers, and a double holds each exactly. */
+  UNIQUE_PRODUCER_IDS,
   /** Leader epochs and partition epochs never decrease. */
   MONOTONIC_EPOCHS,
   /** The controller and the leader do not bump a partition epoch in a tight loop. */
