@@ -77,12 +77,17 @@ public final class LogOpener {
       notifyListener(resume(assigned, directory, summary, true, shard.inApplicationTime().clock()));
       return;
     }
+    long syncedByReplay = logDir.journal().takeSyncedEndOffset(assigned.id());
+    // What the journal had was acknowledged, so damage there must not pass for an interrupted
+    // write.
+    long replayedPoint = Math.max(0, syncedByReplay - 1);
     LogOpenOptions options =
         entry == null
-            ? new LogOpenOptions(logDir.wasClosedCleanly(assigned.id()), 0, 0)
+            ? new LogOpenOptions(logDir.wasClosedCleanly(assigned.id()), replayedPoint, 0)
             : new LogOpenOptions(
                 logDir.cleanShutdown(),
-                Math.max(entry.recoveryPoint(), syncedEnd(summary, logDir)),
+                Math.max(
+                    Math.max(entry.recoveryPoint(), replayedPoint), syncedEnd(summary, logDir)),
                 entry.logStartOffset());
     // If the entry has no summary, the log may not have been recovered since an earlier power loss,
     // so writes may be missing.
@@ -98,7 +103,6 @@ public final class LogOpener {
         Math.max(
             logDir.checkpointedHighWatermark(assigned.id()),
             trusted == null ? 0 : trusted.logEndOffset());
-    long syncedByReplay = logDir.journal().takeSyncedEndOffset(assigned.id());
     inBackground.add(
         isReplicated
             ? new PendingOpen(
