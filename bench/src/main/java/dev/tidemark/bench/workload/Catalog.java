@@ -46,6 +46,7 @@ public final class Catalog {
           new Latency("latency-single", ONE, 10),
           new Consume("consume-single", ONE),
           new Syncs(),
+          new SingleRecords(),
           new ColdReads(),
           new Churn(),
           new Recovery(),

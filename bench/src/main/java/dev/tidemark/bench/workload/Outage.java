@@ -8,7 +8,6 @@ import dev.tidemark.bench.rig.Cluster;
 import dev.tidemark.bench.rig.ClusterSpec;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -53,7 +52,7 @@ final class Outage extends Workload {
         acknowledged three times the journal's size. Their files are written back and evicted from
         the page cache, so a replay reads from the disk but finds no segment short of records. The
         nodes restart on new mounts, which they treat as a reboot. The time runs until every
-        partition acknowledges a write. A topic with `flush.messages=1` and one without take turns.
+        partition acknowledges a write. A topic that syncs and one that does not take turns.
         """);
   }
 
@@ -81,8 +80,7 @@ final class Outage extends Workload {
       throws Exception {
     try (Cluster cluster = trial.newCluster(ClusterSpec.THREE_NODES)) {
       cluster.start();
-      Topic topic =
-          cluster.topics().create(PARTITIONS, 1, syncs ? Map.of("flush.messages", "1") : Map.of());
+      Topic topic = cluster.topics().create(PARTITIONS, 1, Syncing.configs(syncs));
       Batch batch = Batch.of(126, VALUE_BYTES, "none");
       long records =
           Streams.produceUntilOutage(topic, batch, records(trial.sizing), cluster::killAll);

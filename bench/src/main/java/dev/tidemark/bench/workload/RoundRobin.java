@@ -35,7 +35,7 @@ final class RoundRobin extends Workload {
         "synced-sustained",
         60,
         List.of(false, true),
-        "without and with `flush.messages=1`, or until half of the free disk space is used");
+        "without and with syncs, or until half of the free disk space is used");
   }
 
   @Override

@@ -8,7 +8,6 @@ import dev.tidemark.bench.report.Samples;
 import dev.tidemark.bench.rig.Cluster;
 import dev.tidemark.bench.rig.Usage;
 import java.util.Arrays;
-import java.util.Map;
 
 /** One topic of {@link SyncedWrites}, with its producer and its rounds. */
 final class SpreadTopic implements AutoCloseable {
@@ -45,8 +44,7 @@ final class SpreadTopic implements AutoCloseable {
     this.trial = trial;
     this.cluster = trial.cluster();
     this.name = Rows.topic(partitions, syncs);
-    this.topic =
-        cluster.topics().create(partitions, 1, syncs ? Map.of("flush.messages", "1") : Map.of());
+    this.topic = cluster.topics().create(partitions, 1, Syncing.configs(syncs));
     int batchKib = partitions <= MAX_PARTITIONS_WITH_LARGE_BATCHES ? 128 : 16;
     JavaClients clients =
         cluster

@@ -16,7 +16,7 @@ final class SyncedWrites extends Workload {
         Subject.ANY_BROKER,
         ClusterSpec.THREE_NODES,
         """
-        Three nodes. A topic with `flush.messages=1` and one without take turns in rounds of 2 s,
+        Three nodes. A topic that syncs and one that does not take turns in rounds of 2 s,
         with the page cache flushed before each. A Java producer with `linger.ms=5` spreads records
         of 1 KiB round robin. Its `batch.size` is 128 KiB for 100 partitions and 16 KiB for 1,000,
         so that its buffer holds two batches for each. A rate counts what is acknowledged during the

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  *
  * @param maxRecords the number of records at which a round ends early, before the kernel would
  *     throttle writes to the page cache
- * @param syncs whether the topic has {@code flush.messages=1}
+ * @param syncs whether the topic has {@code flush.messages=1} instead of the product's default
  */
 record WriteLoad(
     String title,
