@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -35,6 +36,10 @@ final class DiskHistory {
       log.segment.delete.delay.ms=500
       """;
 
+  /** The topics with this config show that a cut loses what is not synced. */
+  static final Map<String, String> OPT_OUT = Map.of("flush.messages", "" + Long.MAX_VALUE);
+
+  static final String GROUP = "readers";
   static final int PARTITIONS = 2;
   static final String SYNCED = "synced";
   private static final String COMPACTED = "compacted";
@@ -71,6 +76,7 @@ final class DiskHistory {
 
   private final NodeCluster cluster;
   private final Collection<Stored> acknowledged = new ConcurrentLinkedQueue<>();
+  private final Map<TopicPartition, Long> committed = new ConcurrentHashMap<>();
   private final List<Transactor> transactors = new ArrayList<>();
 
   /** Creates the topics. */
@@ -78,7 +84,6 @@ final class DiskHistory {
     this.cluster = cluster;
     Map<String, String> compacted =
         Map.of(
-            "flush.messages", "1",
             "cleanup.policy", "compact",
             "segment.ms", "1000",
             "min.cleanable.dirty.ratio", "0.01");
@@ -86,11 +91,11 @@ final class DiskHistory {
         .admin()
         .createTopics(
             List.of(
-                topic(SYNCED, Map.of("flush.messages", "1", "segment.ms", "3000")),
+                topic(SYNCED, Map.of("segment.ms", "3000")),
                 topic(COMPACTED, compacted),
-                topic(UNSYNCED, Map.of()),
-                topic(LEDGER, Map.of()),
-                topic(SYNCED_LEDGER, Map.of("flush.messages", "1"))))
+                topic(UNSYNCED, OPT_OUT),
+                topic(LEDGER, OPT_OUT),
+                topic(SYNCED_LEDGER, Map.of())))
         .all()
         .get();
     cluster.awaitMetadata();
@@ -106,6 +111,21 @@ final class DiskHistory {
 
   void onAcknowledged(RecordMetadata at, String key, String value) {
     acknowledged.add(new Stored(at.topic(), at.partition(), at.offset(), key, value));
+  }
+
+  void onCommitted(TopicPartition partition, long offset) {
+    committed.merge(partition, offset, Math::max);
+  }
+
+  /** Call before the group's next member starts, which would commit lost offsets again. */
+  void verifyGroup() throws Exception {
+    Map<TopicPartition, OffsetAndMetadata> offsets =
+        cluster.admin().listConsumerGroupOffsets(GROUP).partitionsToOffsetAndMetadata().get();
+    assertThat(offsets).containsKeys(committed.keySet().toArray(TopicPartition[]::new));
+    committed.forEach((partition, offset) ->
+        assertThat(offsets.get(partition).offset())
+            .as("%s", partition)
+            .isGreaterThanOrEqualTo(offset));
   }
 
   Transactor newTransactor(String client, int round, boolean sendsOffsets) {
@@ -134,7 +154,7 @@ final class DiskHistory {
       // The last transaction's markers, which sync the other logs, may not have been written.
       verifyLedger(transactor, ended.get(i) - 1, in(LEDGER, stored));
       if (transactor.sendsOffsets) {
-        verifyOffset(transactor, ended.get(i) - 1);
+        verifyOffset(transactor, ended.get(i), runs(transactor));
       }
     }
     return new Result(
@@ -156,9 +176,13 @@ final class DiskHistory {
         .doesNotHaveDuplicates();
   }
 
-  private void verifyOffset(Transactor transactor, int lastDurable) throws Exception {
-    // The producer that still runs nearly always has a pending offset.
-    boolean runs = transactor.round == transactors.get(transactors.size() - 1).round;
+  private boolean runs(Transactor transactor) {
+    return transactor.round == transactors.getLast().round;
+  }
+
+  private void verifyOffset(Transactor transactor, int ended, boolean runs) throws Exception {
+    // The producer that still runs nearly always has a pending offset, and its marker may be due.
+    int lastDurable = runs ? ended - 1 : ended;
     var stable = new ListConsumerGroupOffsetsOptions().requireStable(!runs);
     Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
     Await.until(

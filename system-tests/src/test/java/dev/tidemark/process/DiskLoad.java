@@ -117,22 +117,30 @@ final class DiskLoad implements AutoCloseable {
     KafkaConsumer<String, String> consumer =
         consumer(
             Map.of(
-                "group.id", "readers",
-                "group.instance.id", "reader",
-                "auto.offset.reset", "earliest",
-                "enable.auto.commit", false));
+                "group.id",
+                DiskHistory.GROUP,
+                "group.instance.id",
+                "reader",
+                "auto.offset.reset",
+                "earliest",
+                "enable.auto.commit",
+                false));
     closers.add(() -> consumer.close(CloseOptions.timeout(Duration.ZERO)));
     consumer.subscribe(List.of(DiskHistory.SYNCED));
     ClientLoop.Step step = () -> Await.until("an offset commit", () -> pollAndCommit(consumer));
     loops.add(new ClientLoop("the group", PAUSE_MS, step));
   }
 
-  private static boolean pollAndCommit(KafkaConsumer<String, String> consumer) {
-    if (consumer.poll(Duration.ofSeconds(1)).isEmpty()) {
+  private boolean pollAndCommit(KafkaConsumer<String, String> consumer) {
+    var records = consumer.poll(Duration.ofSeconds(1));
+    if (records.isEmpty()) {
       return false;
     }
     try {
       consumer.commitSync();
+      records
+          .nextOffsets()
+          .forEach((partition, next) -> history.onCommitted(partition, next.offset()));
       return true;
     } catch (CommitFailedException | RebalanceInProgressException e) {
       return false; // the next poll joins again

@@ -76,7 +76,7 @@ class OutageIT {
   @Test
   void recordsThatOnlyTheJournalsHaveComeBack() throws Exception {
     try (NodeCluster cluster = NodeCluster.start(3)) {
-      NewTopic topic = new NewTopic("synced", 1, (short) 3).configs(Map.of("flush.messages", "1"));
+      NewTopic topic = new NewTopic("synced", 1, (short) 3);
       cluster.admin().createTopics(List.of(topic)).all().get();
       cluster.awaitInSync("synced");
       long syncedBytes;
@@ -155,8 +155,8 @@ class OutageIT {
         .admin()
         .createTopics(
             List.of(
-                new NewTopic("synced", 1, (short) 3).configs(Map.of("flush.messages", "1")),
-                new NewTopic("unsynced", 1, (short) 3)))
+                new NewTopic("synced", 1, (short) 3),
+                new NewTopic("unsynced", 1, (short) 3).configs(DiskHistory.OPT_OUT)))
         .all()
         .get();
     Map<String, Object> config = Map.of("bootstrap.servers", cluster.bootstrap());

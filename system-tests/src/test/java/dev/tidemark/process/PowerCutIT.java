@@ -57,6 +57,7 @@ class PowerCutIT {
           cluster.cutPower((cuts % 2 == 0) == (type == FileSystem.EXT4));
         }
         cluster.startNodes(cluster.nodes());
+        history.verifyGroup();
       }
     }
   }

@@ -67,10 +67,7 @@ class TextFileIT {
     Needed.program("kcat");
     String half = half();
     try (NodeCluster cluster = NodeCluster.startOnVolumes(3, LoopVolume.FileSystem.EXT4, "")) {
-      cluster.createTopic(
-          TOPIC,
-          List.of(1, 2, 3),
-          Map.of("segment.bytes", "" + SEGMENT_BYTES, "flush.messages", "1"));
+      cluster.createTopic(TOPIC, List.of(1, 2, 3), Map.of("segment.bytes", "" + SEGMENT_BYTES));
       produceAcross(
           cluster,
           half,

@@ -58,8 +58,7 @@ class TieredVolumesIT {
               "remote.storage.enable", "true",
               "segment.bytes", "4194304",
               "local.retention.bytes", "8388608",
-              "file.delete.delay.ms", "0",
-              "flush.messages", "1"));
+              "file.delete.delay.ms", "0"));
       write(store);
 
       assertThat(readBack(dir)).isEqualTo(HexFormat.of().formatHex(written.digest()));

@@ -447,9 +447,9 @@ public final class TidemarkCluster implements AutoCloseable {
   }
 
   /**
-   * Kills a broker as a power loss would: its unsynced data is lost. By default, records are synced
-   * only when a segment is full, since replication protects them. The topic config {@code
-   * flush.messages=1} syncs them before they are acknowledged.
+   * Kills a broker as a power loss would: its unsynced data is lost. As on a server, records are
+   * synced before they are acknowledged, unless the topic opts out with a high {@code
+   * flush.messages}.
    */
   public void losePower(int broker) {
     run(() -> nodes.losePower(lifecycle.beforeStop(broker)));

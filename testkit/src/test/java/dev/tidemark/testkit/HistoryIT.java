@@ -12,7 +12,11 @@ import org.apache.kafka.common.serialization.IntegerSerializer;
 import org.junit.jupiter.api.Test;
 
 /** Runs with each version of the clients, whose requests differ. */
-@Tidemark(topics = "orders", reset = Tidemark.Reset.EACH_TEST)
+// The topic does not sync, so that a power loss gives the history something to find.
+@Tidemark(
+    topics = "orders",
+    topicConfigs = "flush.messages=1000000",
+    reset = Tidemark.Reset.EACH_TEST)
 class HistoryIT {
   @Test
   void eachRecordOfABatchIsListedForEachResponse(TidemarkCluster cluster) {

@@ -63,7 +63,7 @@ class RemediesTest {
         .put("replica.selector.class", "org.apache.kafka.common.replica.RackAwareReplicaSelector");
     nodes.start(1);
     run(
-        "topic create orders --config unclean.leader.election.enable=true --config min.insync.replicas=1");
+        "topic create orders --config unclean.leader.election.enable=true --config min.insync.replicas=1 --config flush.messages=1000");
     remedies.cure("unclean-election-enabled", "config set");
     remedies.cure("not-synced", "config set");
     remedies.cure("unbounded-staleness", "config set");
