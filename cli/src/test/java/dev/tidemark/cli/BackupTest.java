@@ -106,10 +106,12 @@ class BackupTest {
     assertThat(run("backup", "--verify", backup()).requireSuccess().out())
         .contains("intact backup of node 1");
 
+    long restoredMs = System.currentTimeMillis();
     restore().requireSuccess();
 
     assertThat(Files.getLastModifiedTime(segment(work, "one", "two")).toMillis())
-        .isEqualTo(Files.getLastModifiedTime(segment(original, "one", "two")).toMillis());
+        .as("the arrival of its records")
+        .isGreaterThanOrEqualTo(restoredMs);
     requireRecords();
   }
 

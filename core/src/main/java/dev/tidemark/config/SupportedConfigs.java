@@ -335,6 +335,12 @@ public final class SupportedConfigs {
       add(ConfigDefinition.ofInt("compression.zstd.level", 3, -131_072, 22));
 
   static {
+    add(
+        ConfigDefinition.ofChoice(
+            LogConfig.RETENTION_TIME,
+            LogConfig.BY_ARRIVAL,
+            LogConfig.BY_ARRIVAL,
+            LogConfig.BY_RECORD));
     add(ConfigDefinition.ofBoolean(HealingConfig.ENABLE, false));
     add(
         ConfigDefinition.ofLong(

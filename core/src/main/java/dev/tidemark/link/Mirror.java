@@ -3,6 +3,7 @@ package dev.tidemark.link;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.env.Probe;
+import dev.tidemark.log.ArrivalSource;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.Prefetch;
 import dev.tidemark.log.VerifiedReads;
@@ -400,21 +401,22 @@ final class Mirror implements LeaderObserver {
           ticket(),
           requireNonNull(records),
           startOffset,
-          batches -> onBatches(batches, true),
+          batches -> onBatches(batches, ArrivalSource.TIMESTAMPS, true),
           () -> {
             waiting.wake();
             wakeBroker();
           });
     } else {
-      onBatches(records, false);
+      onBatches(records, SourceBatches.arrivalsIn(data), false);
     }
   }
 
-  private void onBatches(@Nullable ByteBuffer records, boolean areConverted) {
+  private void onBatches(
+      @Nullable ByteBuffer records, ArrivalSource arrivals, boolean areConverted) {
     if (state == State.VERIFYING) {
       verify(SourceBatches.first(records), areConverted);
     } else {
-      copy(records);
+      copy(records, arrivals);
     }
   }
 
@@ -467,7 +469,7 @@ final class Mirror implements LeaderObserver {
     };
   }
 
-  private void copy(@Nullable ByteBuffer records) {
+  private void copy(@Nullable ByteBuffer records, ArrivalSource arrivals) {
     BatchHeader first = SourceBatches.first(records);
     long endOffset = log.logEndOffset();
     try {
@@ -480,7 +482,8 @@ final class Mirror implements LeaderObserver {
         return;
       }
       if (first != null) {
-        stopIf(appender.append(requireNonNull(records), sourceEpoch, sourceHighWatermark));
+        stopIf(
+            appender.append(requireNonNull(records), arrivals, sourceEpoch, sourceHighWatermark));
       }
       long startOffset = Math.min(sourceStartOffset, leader.highWatermark());
       if (state == State.COPYING) {

@@ -2,6 +2,7 @@ package dev.tidemark.link;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.tidemark.log.ArrivalSource;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.common.AppendRejectedException;
 import dev.tidemark.log.epoch.EpochEnd;
@@ -61,7 +62,8 @@ final class MirrorAppender {
    * Takes the response to a Fetch at {@link #fetchOffset}, which starts with a complete batch.
    * Returns why the mirror cannot go on, or null.
    */
-  @Nullable MirrorProblem append(ByteBuffer records, int sourceEpoch, long sourceHighWatermark)
+  @Nullable MirrorProblem append(
+      ByteBuffer records, ArrivalSource arrivals, int sourceEpoch, long sourceHighWatermark)
       throws AppendRejectedException, IOException {
     BatchHeader first = requireNonNull(SourceBatches.first(records));
     boolean isRereading = missedMarkers.wantedOffset() >= 0;
@@ -91,7 +93,7 @@ final class MirrorAppender {
       compactedBelow = new EpochEnd(sourceEpoch, sourceHighWatermark);
     }
     if (trusted.hasRemaining()) {
-      leader.appendMirrored(trusted);
+      leader.appendMirrored(trusted, arrivals);
       previousEndOffset = endOffset;
     }
     return null;

@@ -1,13 +1,23 @@
 package dev.tidemark.link;
 
+import dev.tidemark.log.ArrivalSource;
+import dev.tidemark.log.manifest.Arrival;
 import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.protocol.batch.LegacyBatches;
+import dev.tidemark.protocol.field.PrivateField;
 import java.nio.ByteBuffer;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the batches of a source's Fetch response before a mirror acts on them. */
 final class SourceBatches {
   private SourceBatches() {}
+
+  /** A source that announces no arrival times applies retention by timestamps. */
+  static ArrivalSource arrivalsIn(@Nullable PartitionData data) {
+    ByteBuffer field = data == null ? null : PrivateField.ARRIVALS.bufferIn(data, 0);
+    return field == null ? ArrivalSource.TIMESTAMPS : ArrivalSource.of(Arrival.readAll(field));
+  }
 
   /** The first batch's header; null unless that batch is complete and has the current format. */
   static @Nullable BatchHeader first(@Nullable ByteBuffer records) {

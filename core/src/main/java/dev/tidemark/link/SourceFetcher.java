@@ -1,6 +1,7 @@
 package dev.tidemark.link;
 
 import dev.tidemark.env.Shard;
+import dev.tidemark.protocol.field.PrivateField;
 import dev.tidemark.replica.fetch.ReplicaFetcherConfig;
 import dev.tidemark.shard.Failures;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ final class SourceFetcher {
   private static final int SHORT_WAIT_MS = 10;
 
   private static final short LAST_VERSION_WITH_NAMES = 12;
+  private static final short FIRST_VERSION_WITH_TAGS = 12;
 
   /** Bounds a pause, so that a changed rate takes effect. */
   private static final long MAX_PAUSE_MS = 1_000;
@@ -114,6 +116,9 @@ final class SourceFetcher {
             .metadata(data.metadata())
             .removed(data.toForget())
             .build(version);
+    if (version >= FIRST_VERSION_WITH_TAGS) {
+      PrivateField.ARRIVALS.putFlag(request.data());
+    }
     connection.send(
         request.data(),
         version,

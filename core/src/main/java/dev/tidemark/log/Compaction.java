@@ -141,6 +141,7 @@ public final class Compaction {
     activity.touch();
     // The pass drops what is below the log start offset, so no crash may lower that afterwards.
     state.recordStartNow();
+    state.arrivals.store(); // the pass replaces the files, and so their times
     return new Cleaner(plan(progress(), isReplicated), bounds, state.manifest);
   }
 

@@ -109,7 +109,9 @@ public final class CopySource {
     try {
       LogRead read = log.read(nextOffset(copyEndOffset), maxBytes, true, log.logEndOffset());
       return new Step(
-          read, new StoredBatchRules(LeaderEpochs.of(state.epochs().starts()), startOffset));
+          read,
+          new StoredBatchRules(LeaderEpochs.of(state.epochs().starts()), startOffset),
+          ArrivalSource.of(state.arrivals.toAnnounce(read)));
     } catch (LogOffsetOutOfRangeException e) {
       throw new IOException(e.getMessage(), e);
     }
@@ -123,6 +125,7 @@ public final class CopySource {
 
     copy.manifest().apply(new LogEdit.FinishMove(state.manifest.current(), atStart.compaction()));
     copy.manifest().apply(new LogEdit.SetStart(state.logStartOffset()));
+    copy.arrivals().store();
     copy.manifest().commit();
     LeaderEpochs epochs = LeaderEpochs.of(state.epochs().startsBelow(state.logEndOffset()));
     epochs.markChanged();
@@ -133,8 +136,10 @@ public final class CopySource {
   public static final class Step {
     private final LogRead read;
     private final StoredBatchRules rules;
+    private final ArrivalSource arrivals;
 
-    private Step(LogRead read, StoredBatchRules rules) {
+    private Step(LogRead read, StoredBatchRules rules, ArrivalSource arrivals) {
+      this.arrivals = arrivals;
       this.read = read;
       this.rules = rules;
     }
@@ -172,7 +177,7 @@ public final class CopySource {
                     SuggestedCommand.of("verify", copy.id().topic(), "")));
       }
       try {
-        copy.appendReplicated(batches);
+        copy.appendReplicated(batches, arrivals, false);
       } catch (AppendRejectedException e) {
         throw new IOException("The copy of " + copy.id() + " was rejected: " + e.getMessage(), e);
       }

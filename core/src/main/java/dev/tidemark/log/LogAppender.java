@@ -6,6 +6,7 @@ import dev.tidemark.log.common.AppendRejectedException;
 import dev.tidemark.log.common.AppendResult;
 import dev.tidemark.log.common.LogConfig;
 import dev.tidemark.log.common.SegmentRollingException;
+import dev.tidemark.log.manifest.Arrival;
 import dev.tidemark.log.producer.ProducerWindow;
 import dev.tidemark.log.segment.Segment;
 import dev.tidemark.log.segment.SegmentMarkers;
@@ -14,6 +15,7 @@ import dev.tidemark.protocol.batch.BatchRecords;
 import dev.tidemark.protocol.batch.BatchRules;
 import dev.tidemark.protocol.batch.BatchValidator;
 import dev.tidemark.protocol.batch.DecompressionBudget;
+import dev.tidemark.protocol.batch.EpochMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.Errors;
@@ -28,6 +30,10 @@ final class LogAppender {
   private final BatchValidator validator = new BatchValidator();
   private final BatchHeader header = new BatchHeader();
   private @Nullable BatchRules rules;
+
+  // Of the append in progress.
+  private ArrivalSource source = ArrivalSource.NOW;
+  private long nowMs;
 
   LogAppender(LogState state) {
     this.state = state;
@@ -94,8 +100,11 @@ final class LogAppender {
     }
     long base = state.logEndOffset();
     long last = assign(batches, leaderEpoch, origin);
-    if (origin != AppendOrigin.COORDINATOR || !postponeRoll(end - start, last)) {
-      maybeRoll(end - start, base, last, header.maxTimestampMs(), mayWait);
+    source = ArrivalSource.NOW;
+    nowMs = state.clock.wallMs();
+    long ageMs = activeAgeMs(header.maxTimestampMs(), arrivalMs());
+    if (origin != AppendOrigin.COORDINATOR || !postponeRoll(end - start, last, ageMs)) {
+      maybeRoll(end - start, base, last, ageMs, mayWait);
     }
     writeRun(batches, start, end, false);
     long appendTimeMs =
@@ -190,14 +199,17 @@ final class LogAppender {
    * log is unchanged. With {@code mayWait}, it may throw {@link SegmentRollingException} before it
    * has written any.
    */
-  AppendResult appendReplicated(ByteBuffer records, boolean mayWait)
+  AppendResult appendReplicated(ByteBuffer records, ArrivalSource arrivals, boolean mayWait)
       throws AppendRejectedException, IOException {
+    source = arrivals;
+    nowMs = state.clock.wallMs();
     int start = records.position();
     int end = records.limit();
     long base = -1;
     int runStart = start;
     long runBase = -1;
     long runMaxTimestampMs = -1;
+    long runArrivalMs = Arrival.NO_TIME;
     boolean runHasGap = false;
     long last = -1;
     int at = start;
@@ -214,21 +226,25 @@ final class LogAppender {
         runBase = header.baseOffset();
       } else if (at + size - runStart > state.config().segmentBytes()
           || header.lastOffset() - runBase > Integer.MAX_VALUE) {
-        maybeRoll(at - runStart, runBase, last, runMaxTimestampMs, mayWait && runStart == start);
+        long ageMs = activeAgeMs(runMaxTimestampMs, runArrivalMs);
+        maybeRoll(at - runStart, runBase, last, ageMs, mayWait && runStart == start);
         writeRun(records, runStart, at, runHasGap);
         runHasGap = false;
         header.wrap(records, at);
         runStart = at;
         runBase = header.baseOffset();
         runMaxTimestampMs = -1;
+        runArrivalMs = Arrival.NO_TIME;
       }
       runHasGap |= header.baseOffset() > (last < 0 ? state.logEndOffset() : last + 1);
       last = header.lastOffset();
       runMaxTimestampMs = Math.max(runMaxTimestampMs, header.maxTimestampMs());
+      runArrivalMs = Math.max(runArrivalMs, arrivalMs());
       at += size;
     }
     if (at > runStart) {
-      maybeRoll(at - runStart, runBase, last, runMaxTimestampMs, mayWait && runStart == start);
+      long ageMs = activeAgeMs(runMaxTimestampMs, runArrivalMs);
+      maybeRoll(at - runStart, runBase, last, ageMs, mayWait && runStart == start);
       writeRun(records, runStart, at, runHasGap);
     }
     records.limit(end).position(start);
@@ -289,6 +305,9 @@ final class LogAppender {
     if (hasGap) {
       SegmentMarkers.markSparse(state.dir, state.unsynced, active.baseOffset());
     }
+    if (active.size() > 0 && EpochMarker.is(header.wrap(batches, from))) {
+      long _ = active.fileTimeMs(); // before the marker changes it
+    }
     int position = batches.position();
     int limit = batches.limit();
     try {
@@ -298,33 +317,44 @@ final class LogAppender {
     }
     for (int at = from; at < to; ) {
       header.wrap(batches, at);
+      state.arrivals.onAppended(header, arrivalMs());
       state.onAppended(header, batches);
       at += (int) header.sizeInBytes();
     }
-    state.flushes.onAppend(state.clock.monotonicMs());
+    long monotonicMs = state.clock.monotonicMs();
+    state.arrivals.onWritten(monotonicMs);
+    state.flushes.onAppend(monotonicMs);
+  }
+
+  /** When the batch in {@link #header} arrived. An election must not restart retention. */
+  private long arrivalMs() {
+    return EpochMarker.is(header) ? Arrival.NO_TIME : source.arrivalMs(header, nowMs);
+  }
+
+  private long activeAgeMs(long maxTimestampMs, long arrivalMs) throws IOException {
+    return state.arrivals.activeAgeMs(maxTimestampMs, arrivalMs, nowMs);
   }
 
   /**
    * A coordinator cannot wait within an append, so a served log's segment takes its records even if
    * it is full; see {@link LogRolls#awaitRoll}. Returns false if they cannot be stored there.
    */
-  private boolean postponeRoll(int bytes, long last) throws IOException {
+  private boolean postponeRoll(int bytes, long last, long ageMs) throws IOException {
     Segment active = state.segments.active();
     BackgroundFiles background = state.background();
     if (background == null || !active.canHold(bytes, last)) {
       return false;
     }
-    if (active.mustRoll(
-        bytes, last, header.maxTimestampMs(), state.config(), state.clock.wallMs())) {
+    if (active.mustRoll(bytes, last, ageMs, state.config())) {
       background.onOverfilled(active);
     }
     return true;
   }
 
-  private void maybeRoll(int bytes, long base, long last, long maxTimestampMs, boolean mayWait)
+  private void maybeRoll(int bytes, long base, long last, long ageMs, boolean mayWait)
       throws SegmentRollingException, IOException {
     Segment active = state.segments.active();
-    if (!active.mustRoll(bytes, last, maxTimestampMs, state.config(), state.clock.wallMs())) {
+    if (!active.mustRoll(bytes, last, ageMs, state.config())) {
       return;
     }
     boolean farGap = last - state.logEndOffset() > Integer.MAX_VALUE;

@@ -79,7 +79,7 @@ final class LogClosing {
   /** No record depends on the uncommitted edits, so a full disk need not make the close unclean. */
   private void saveManifest() {
     try {
-      state.recordStart();
+      state.updateManifest(true);
       state.manifest.commit();
     } catch (IOException e) {
       LOG.warn(

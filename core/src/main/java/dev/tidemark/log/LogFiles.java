@@ -50,7 +50,7 @@ public final class LogFiles {
   /** Brings a served log's manifest up to date in the background. */
   public void saveManifest() {
     try {
-      state.recordStart();
+      state.updateManifest(false);
     } catch (IOException e) {
       status.failureLog().warn("Reading the manifest", e);
     }

@@ -212,8 +212,7 @@ public final class LogRetention {
   }
 
   private boolean isOldestExpired(long bytes) throws IOException {
-    Segment oldest = state.segments.first();
-    return appliesPolicy() && (isTooOld(oldest, state.config().retentionMs()) || isTooLarge(bytes));
+    return appliesPolicy() && (isTooLarge(bytes) || isTooOld(state.clock.expiryMs()));
   }
 
   private boolean appliesPolicy() {
@@ -240,10 +239,11 @@ public final class LogRetention {
       return Due.NO;
     }
     long nowMs = state.clock.clusterMs();
-    if (nowMs - oldest.largestTimestampMs() > retentionMs) {
+    if (isTooOld(nowMs)) {
       return Due.BY_CLUSTER_CLOCK;
     }
     return nowMs - oldest.agesFromMs(oldest.largestTimestampMs(), nowMs) > retentionMs
+            && nowMs - new SegmentAges(log).arrivalMs(0, nowMs) > retentionMs
         ? Due.BUT_FOR_TIMESTAMP
         : Due.NO;
   }
@@ -284,13 +284,20 @@ public final class LogRetention {
     if (!mayReadFiles && !oldest.isLargestTimestampCached()) {
       return Long.MIN_VALUE;
     }
-    long newestMs = oldest.largestTimestampMs();
+    long nowMs = state.clock.wallMs();
+    long newestMs = oldest.maxTimestampMs();
+    if (newestMs < 0 || nowMs - newestMs > config.retentionMs()) {
+      if (!mayReadFiles) {
+        return Long.MIN_VALUE;
+      }
+      newestMs = new SegmentAges(log).agesFromMs(0, nowMs);
+    }
     return newestMs > Long.MAX_VALUE - config.retentionMs()
         ? Long.MAX_VALUE
         : newestMs + config.retentionMs();
   }
 
-  private boolean isTooOld(Segment segment, long retentionMs) throws IOException {
-    return retentionMs >= 0 && state.clock.expiryMs() - segment.largestTimestampMs() > retentionMs;
+  private boolean isTooOld(long nowMs) throws IOException {
+    return new SegmentAges(log).isExpired(0, state.config().retentionMs(), nowMs);
   }
 }

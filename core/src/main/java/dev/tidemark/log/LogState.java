@@ -76,6 +76,7 @@ final class LogState {
   final ProducerState producers;
   final Flushes flushes;
   final LogEditor manifest;
+  final ArrivalTimes arrivals;
 
   private Phase phase = Phase.LOADING;
   private @Nullable BackgroundFiles background;
@@ -113,6 +114,7 @@ final class LogState {
     this.snapshots = new ProducerSnapshots(this.dir, unsynced);
     this.producers = new ProducerState(id);
     this.flushes = new Flushes(this);
+    this.arrivals = new ArrivalTimes(this);
   }
 
   /** A copy for another thread, which reads the files through {@code readOnly}. Does no I/O. */
@@ -393,6 +395,7 @@ final class LogState {
     changed = true;
     logStartOffset = Math.min(logStartOffset, offset);
     epochs.truncateFromEnd(offset);
+    arrivals.onTruncated();
     clearPositionCache();
     flushes.onTruncated(offset);
     unsynced.markNamesChanged();
@@ -543,15 +546,17 @@ final class LogState {
   }
 
   /**
-   * Puts a served log's start offset into the manifest, unless the first segment's name shows it.
+   * Puts a served log's start offset and arrival times into the manifest, unless its files show
+   * them.
    */
-  void recordStart() throws IOException {
+  void updateManifest(boolean isClosing) throws IOException {
     if (background != null) {
       recordStartNow();
+      arrivals.storeIfNeeded(!isClosing);
     }
   }
 
-  /** Like {@link #recordStart}, also for a log that is not served. */
+  /** Puts the start offset into the manifest, unless the first segment's name shows it. */
   void recordStartNow() throws IOException {
     if (logStartOffset > segments.first().baseOffset()
         && logStartOffset > manifest.current().logStartOffset()) {

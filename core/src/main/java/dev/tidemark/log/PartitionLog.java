@@ -108,6 +108,10 @@ public final class PartitionLog implements AutoCloseable {
     return state.manifest;
   }
 
+  public ArrivalTimes arrivals() {
+    return state.arrivals;
+  }
+
   public void updateConfig(LogConfig config) {
     state.updateConfig(config);
     appender = null; // the appender caches rules derived from the config
@@ -213,16 +217,16 @@ public final class PartitionLog implements AutoCloseable {
    */
   public AppendResult appendReplicated(ByteBuffer records)
       throws AppendRejectedException, IOException {
-    return appendReplicated(records, false);
+    return appendReplicated(records, ArrivalSource.NOW, false);
   }
 
   /**
    * With {@code mayWait}, throws {@link SegmentRollingException} instead of rolling on the shard.
    */
-  public AppendResult appendReplicated(ByteBuffer records, boolean mayWait)
+  public AppendResult appendReplicated(ByteBuffer records, ArrivalSource source, boolean mayWait)
       throws AppendRejectedException, IOException {
     requireWritable(mayWait);
-    return status.change("append", () -> appender().appendReplicated(records, mayWait));
+    return status.change("append", () -> appender().appendReplicated(records, source, mayWait));
   }
 
   private LogAppender appender() {

@@ -1,15 +1,19 @@
 package dev.tidemark.log;
 
+import dev.tidemark.log.manifest.Arrival;
 import dev.tidemark.log.segment.Segment;
 import java.io.IOException;
 
-/** Finds how far a retention policy reaches in a tiered log, which never applies one by itself. */
+/**
+ * Tells how old segments are, and how far a retention policy reaches in a tiered log, which never
+ * applies one by itself.
+ */
 public final class SegmentAges {
   /** The result if no segment is due. */
   public static final long NONE = -1;
 
   private interface TimeRule {
-    boolean isDue(Segment segment) throws IOException;
+    boolean isDue(int index) throws IOException;
   }
 
   private final PartitionLog log;
@@ -20,6 +24,31 @@ public final class SegmentAges {
     this.state = log.state();
   }
 
+  /** Whether the segment at this index is past {@code retentionMs}, which is -1 for no limit. */
+  boolean isExpired(int index, long retentionMs, long nowMs) throws IOException {
+    // The timestamp comes first, since it needs no file.
+    return retentionMs >= 0
+        && nowMs - state.segments.get(index).maxTimestampMs() > retentionMs
+        && nowMs - agesFromMs(index, nowMs) > retentionMs;
+  }
+
+  /** The time from which the retention of the segment at this index counts. */
+  long agesFromMs(int index, long nowMs) throws IOException {
+    Segment segment = state.segments.get(index);
+    long timeMs = Math.max(segment.maxTimestampMs(), arrivalMs(index, nowMs));
+    return timeMs < 0 ? segment.largestTimestampMs() : timeMs;
+  }
+
+  /** When the last record of a segment arrived; negative if that does not count. */
+  long arrivalMs(int index, long nowMs) throws IOException {
+    return state.config().expiresByArrival()
+        ? state.arrivals.latestMs(
+            state.segments.get(index).baseOffset(),
+            state.segments.endOffset(index, state.logEndOffset()),
+            nowMs)
+        : Arrival.NO_TIME;
+  }
+
   /**
    * The end of the oldest segments that are past retention, as in an untiered log. A limit of -1 is
    * none. Segments that end above {@code maxOffset} do not count.
@@ -27,14 +56,12 @@ public final class SegmentAges {
   public long expiredBelow(long retentionMs, long retentionBytes, long maxOffset)
       throws IOException {
     long nowMs = state.clock.expiryMs();
-    return dueBelow(
-        segment -> retentionMs >= 0 && nowMs - segment.largestTimestampMs() > retentionMs,
-        retentionBytes,
-        maxOffset);
+    return dueBelow(index -> isExpired(index, retentionMs, nowMs), retentionBytes, maxOffset);
   }
 
   /**
-   * Like {@link #expiredBelow}, for local retention. A timestamp in the future keeps nothing.
+   * Like {@link #expiredBelow}, for local retention. A timestamp in the future keeps nothing. Nor
+   * does a late arrival, since the records stay readable, and a backfill may exceed the disks.
    *
    * @param idleMs how long a segment stays after its last write, whatever its timestamps. Otherwise
    *     each append of a backfill would become an object.
@@ -43,10 +70,12 @@ public final class SegmentAges {
       throws IOException {
     long nowMs = state.clock.expiryMs();
     return dueBelow(
-        segment ->
-            localMs >= 0
-                && nowMs - writtenMs(segment, nowMs) > localMs
-                && (idleMs == 0 || nowMs - state.dir.lastModifiedMs(segment.name()) > idleMs),
+        index -> {
+          Segment segment = state.segments.get(index);
+          return localMs >= 0
+              && nowMs - writtenMs(segment, nowMs) > localMs
+              && (idleMs == 0 || nowMs - state.dir.lastModifiedMs(segment.name()) > idleMs);
+        },
         // With 0 the active segment would always be due, and each append would become an object.
         localBytes == 0 ? 1 : localBytes,
         maxOffset);
@@ -81,8 +110,7 @@ public final class SegmentAges {
         if (endOffset <= log.logStartOffset()) {
           continue;
         }
-        if (endOffset > maxOffset
-            || !((maxBytes >= 0 && bytes >= maxBytes) || rule.isDue(segment))) {
+        if (endOffset > maxOffset || !((maxBytes >= 0 && bytes >= maxBytes) || rule.isDue(i))) {
           break;
         }
         due = endOffset;

@@ -1,5 +1,6 @@
 package dev.tidemark.metadata;
 
+import dev.tidemark.log.common.LogConfig;
 import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.protocol.field.RestoreField;
 import java.util.Map;
@@ -188,6 +189,9 @@ public final class ClusterFeatures {
   public static short levelOf(String key) {
     if (key.equals(RestoreField.CONFIG)) {
       return FIRST_LEVEL_WITH_RESTORES;
+    }
+    if (key.equals(LogConfig.RETENTION_TIME)) {
+      return CURRENT_FORMAT_LEVEL;
     }
     if (key.equals(SchemasTopic.MANAGED)
         || key.equals(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG)) {

@@ -121,14 +121,16 @@ public final class ConfigRules {
         MoveKeys.checkResource(name, config.getKey());
         BackupKeys.checkResource(name, config.getKey());
         RemoteKeys.checkResource(name, config.getKey());
-        checkBrokerKey(config.getKey(), config.getValue());
+        checkBrokerKey(image, config.getKey(), config.getValue());
       }
     }
   }
 
   /** Unknown keys are accepted, as in Kafka, where plugins may define them. They have no effect. */
-  private static void checkBrokerKey(String key, String value) {
-    if (TidemarkTopicKeys.DEFINITIONS.names().contains(key)) {
+  private static void checkBrokerKey(MetadataImage image, String key, String value) {
+    if (TidemarkTopicKeys.CLUSTER_DEFAULTS.containsKey(key)) {
+      ClusterFeatures.requireLevelOf(image, key);
+    } else if (TidemarkTopicKeys.DEFINITIONS.names().contains(key)) {
       throw new RejectedException(
           Errors.INVALID_CONFIG, key + " has no broker or cluster default: set it on a topic.");
     }

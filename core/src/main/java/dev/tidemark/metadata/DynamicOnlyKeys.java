@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The dynamic broker configs that {@link BrokerKeys} lacks. They are described only when set, and
- * only those of {@link HealingConfig} and {@link RemoteKeys} also work in server.properties.
+ * only those of {@link HealingConfig}, {@link RemoteKeys} and {@link TidemarkTopicKeys} also work
+ * in server.properties.
  */
 public final class DynamicOnlyKeys {
   private static final Map<String, ConfigKey> KEYS =
@@ -19,6 +20,7 @@ public final class DynamicOnlyKeys {
     KEYS.putAll(MoveKeys.KEYS);
     KEYS.putAll(BackupKeys.KEYS);
     KEYS.putAll(RemoteKeys.KEYS);
+    KEYS.putAll(TidemarkTopicKeys.CLUSTER_DEFAULTS);
   }
 
   private DynamicOnlyKeys() {}

@@ -61,6 +61,9 @@ public final class EffectiveConfigs {
     }
     List<ConfigSynonym> synonyms = ServerTopicConfigSynonyms.ALL_TOPIC_CONFIG_SYNONYMS.get(key);
     if (synonyms == null) {
+      if (TidemarkTopicKeys.CLUSTER_DEFAULTS.containsKey(key)) {
+        levels.addAll(ofBroker(image, key));
+      }
       return levels;
     }
     for (ConfigSource source : SOURCES) {

@@ -120,6 +120,10 @@ public record EffectiveTopicConfig(
     addLog(all, TopicConfig.FLUSH_MS_CONFIG, (l, v) -> l.withFlushMs(toLong(v)));
     addLog(
         all, TopicConfig.FILE_DELETE_DELAY_MS_CONFIG, (l, v) -> l.withFileDeleteDelayMs(toLong(v)));
+    addLog(
+        all,
+        LogConfig.RETENTION_TIME,
+        (l, v) -> l.withRetentionByArrival(!v.equals(LogConfig.BY_RECORD)));
     addLog(all, RestoreField.CONFIG, LogConfig::withRestoreId);
     TierConfig.KEYS.forEach(key -> addLog(all, key, (l, v) -> l.withTier(l.tier().with(key, v))));
     return Map.copyOf(all);

@@ -1,5 +1,8 @@
 package dev.tidemark.metadata;
 
+import static java.util.Objects.requireNonNull;
+
+import dev.tidemark.log.common.LogConfig;
 import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.protocol.field.RestoreField;
 import java.util.Arrays;
@@ -38,6 +41,13 @@ public final class TidemarkTopicKeys {
               ConfigDef.Range.between(0, Short.MAX_VALUE),
               ConfigDef.Importance.MEDIUM,
               "How many followers a commit does not wait for. 0 waits for all in-sync replicas. Above 0, min.insync.replicas must be at least 2 and at most the replication factor minus this value.")
+          .define(
+              LogConfig.RETENTION_TIME,
+              ConfigDef.Type.STRING,
+              LogConfig.BY_ARRIVAL,
+              ConfigDef.ValidString.in(LogConfig.BY_ARRIVAL, LogConfig.BY_RECORD),
+              ConfigDef.Importance.MEDIUM,
+              "From when retention.ms counts. With arrival, from the later of a record's arrival and its timestamp. With record, from its timestamp alone, as in Kafka.")
           .defineInternal(
               SchemasTopic.MANAGED, ConfigDef.Type.BOOLEAN, false, ConfigDef.Importance.LOW)
           .defineInternal(
@@ -56,6 +66,12 @@ public final class TidemarkTopicKeys {
                       .toArray(String[]::new)),
               ConfigDef.Importance.LOW,
               "Whether the topic is a mirror, takes writes, or is fenced.");
+
+  /** The keys that are also broker configs of the same name, which topics inherit. */
+  static final Map<String, ConfigDef.ConfigKey> CLUSTER_DEFAULTS =
+      Map.of(
+          LogConfig.RETENTION_TIME,
+          requireNonNull(DEFINITIONS.configKeys().get(LogConfig.RETENTION_TIME)));
 
   private TidemarkTopicKeys() {}
 

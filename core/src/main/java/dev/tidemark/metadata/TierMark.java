@@ -36,8 +36,8 @@ public record TierMark(
    * What retention needs to know without a request to the bucket.
    *
    * @param oldestBytes the size of the oldest object; -1 if this summary may overstate the history
-   * @param oldestMs the time from which the oldest object ages
-   * @param newestMs no record has a later timestamp
+   * @param oldestMs the oldest object ages from this time, or from its later arrival
+   * @param newestMs no record has a later timestamp, or arrived later
    * @param coldMs no record below {@code coldOffset} has a later timestamp. That offset follows the
    *     local start, so that a search among recent records needs no bucket.
    */
@@ -49,12 +49,12 @@ public record TierMark(
       return oldestBytes >= 0;
     }
 
-    public Summary plus(long objectBytes, long objectMs) {
+    public Summary plus(long objectBytes, long objectMs, long arrivalMs) {
       return new Summary(
           bytes + objectBytes,
           bytes == 0 ? objectBytes : oldestBytes,
           bytes == 0 ? objectMs : oldestMs,
-          Math.max(newestMs, objectMs),
+          Math.max(newestMs, Math.max(objectMs, arrivalMs)),
           coldOffset,
           coldMs);
     }

@@ -41,6 +41,10 @@ public final class TopicKeys {
     if (ClusterFeatures.hasReadContracts(image)) {
       keys.putAll(TidemarkTopicKeys.DEFINITIONS.configKeys());
     }
+    if (!ClusterFeatures.hasCurrentFormat(image)) {
+      keys.keySet()
+          .removeIf(key -> ClusterFeatures.levelOf(key) == ClusterFeatures.CURRENT_FORMAT_LEVEL);
+    }
     keys.values().removeIf(key -> key.internalConfig && !setOnTopic.contains(key.name));
     return keys;
   }

@@ -2,8 +2,10 @@ package dev.tidemark.replica;
 
 import dev.tidemark.log.common.LogRead;
 import dev.tidemark.log.epoch.EpochStart;
+import dev.tidemark.log.manifest.Arrival;
 import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.replica.isr.FollowerFetch;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -23,25 +25,30 @@ import java.util.List;
  *
  * @param epochs the leader epochs of the batches; empty if the follower knows them
  * @param endOffset all batches end below this offset
+ * @param arrivals when they arrived; empty if that was just now
  */
-public record AnnouncedRange(List<EpochStart> epochs, long endOffset) {
+public record AnnouncedRange(List<EpochStart> epochs, long endOffset, List<Arrival> arrivals) {
   /** For a response without records, or from a leader that announces nothing. */
-  public static final AnnouncedRange NONE = new AnnouncedRange(List.of(), Long.MAX_VALUE);
+  public static final AnnouncedRange NONE =
+      new AnnouncedRange(List.of(), Long.MAX_VALUE, List.of());
 
   /** On the leader: describes the range that was read. */
-  static AnnouncedRange of(PartitionLeader leader, FollowerFetch fetch, LogRead read) {
+  static AnnouncedRange of(PartitionLeader leader, FollowerFetch fetch, LogRead read)
+      throws IOException {
     if (read.isEmpty()) {
       return NONE;
     }
+    List<Arrival> arrivals = leader.log().arrivals().toAnnounce(read);
     if (fetch.lastFetchedEpoch() == leader.leaderEpoch()) {
-      return new AnnouncedRange(List.of(), read.nextOffset());
+      return new AnnouncedRange(List.of(), read.nextOffset(), arrivals);
     }
     int firstEpoch = leader.log().epochs().epochForOffset(fetch.fetchOffset());
     return new AnnouncedRange(
         leader.log().epochs().epochStarts().stream()
             .filter(one -> one.epoch() >= firstEpoch && one.startOffset() < read.nextOffset())
             .toList(),
-        read.nextOffset());
+        read.nextOffset(),
+        arrivals);
   }
 
   /** On the follower: whether all batches are consistent with the announced range. */

@@ -3,6 +3,7 @@ package dev.tidemark.replica;
 import static java.util.Objects.requireNonNull;
 
 import dev.tidemark.env.Probe;
+import dev.tidemark.log.ArrivalSource;
 import dev.tidemark.log.common.AppendRejectedException;
 import dev.tidemark.log.common.AppendResult;
 import dev.tidemark.log.common.LogOffsetOutOfRangeException;
@@ -412,7 +413,7 @@ public final class PartitionFollower extends PartitionReplica {
     deleteAllIfBelow(leaderStart);
 
     try {
-      if (hasRecords && !append(requireNonNull(records), response.highWatermark())) {
+      if (hasRecords && !append(requireNonNull(records), response)) {
         return log().failure() == null ? FollowerStep.BACK_OFF : step();
       }
     } catch (SegmentRollingException e) {
@@ -449,13 +450,15 @@ public final class PartitionFollower extends PartitionReplica {
     stepListener.run();
   }
 
-  private boolean append(ByteBuffer records, long committedEndOffset)
+  private boolean append(ByteBuffer records, LeaderResponse response)
       throws SegmentRollingException, IOException {
+    long committedEndOffset = response.highWatermark();
+    ArrivalSource arrivals = ArrivalSource.of(response.range().arrivals());
     int bytes = records.remaining();
     boolean wasEmpty = log().sizeInBytes() == 0;
     try {
       // After its single fetch, a held follower would ignore the response that has waited.
-      AppendResult result = log().appendReplicated(records, hold == FetchHold.NONE);
+      AppendResult result = log().appendReplicated(records, arrivals, hold == FetchHold.NONE);
       if (result.lastOffset() >= 0) {
         long offsets = result.lastOffset() - result.baseOffset() + 1;
         countAppended(offsets, bytes);

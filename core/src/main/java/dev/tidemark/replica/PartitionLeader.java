@@ -1,6 +1,7 @@
 package dev.tidemark.replica;
 
 import dev.tidemark.env.Probe;
+import dev.tidemark.log.ArrivalSource;
 import dev.tidemark.log.ClientBatch;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.common.AppendOrigin;
@@ -333,11 +334,12 @@ public final class PartitionLeader extends PartitionReplica {
    *
    * @throws AppendRejectedException also while the log rolls; nothing was written then
    */
-  public void appendMirrored(ByteBuffer records) throws AppendRejectedException, IOException {
+  public void appendMirrored(ByteBuffer records, ArrivalSource arrivals)
+      throws AppendRejectedException, IOException {
     LeaderAppends.requireWritable(this, AppendOrigin.REPLICATION);
     long endBefore = log().logEndOffset();
     AppendResult _ =
-        onAppended(endBefore, log().appendReplicated(records, true), records.remaining());
+        onAppended(endBefore, log().appendReplicated(records, arrivals, true), records.remaining());
   }
 
   private AppendResult onAppended(long endBefore, AppendResult result, int bytes) {

@@ -1,5 +1,6 @@
 package dev.tidemark.replica;
 
+import dev.tidemark.log.ArrivalSource;
 import dev.tidemark.log.PartitionLog;
 import dev.tidemark.log.common.AppendRejectedException;
 import dev.tidemark.protocol.batch.BatchHeader;
@@ -37,7 +38,7 @@ public final class RestoreAppends {
           Errors.NOT_ENOUGH_REPLICAS, log.id() + " is under its min ISR.");
     }
     if (batches.hasRemaining() && stamp(batches, leader) == log.logEndOffset()) {
-      leader.appendMirrored(batches);
+      leader.appendMirrored(batches, ArrivalSource.NOW);
     }
   }
 

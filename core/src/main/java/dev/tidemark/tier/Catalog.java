@@ -93,7 +93,9 @@ public record Catalog(TierMark mark, List<Span> spans) {
     TierMark.Summary summary = TierMark.Summary.EMPTY;
     for (Span span : from(offset)) {
       if (span.object != null) {
-        summary = summary.plus(span.object.bytes(), span.object.maxTimestampMs());
+        summary =
+            summary.plus(
+                span.object.bytes(), span.object.maxTimestampMs(), span.object.arrivalMs());
       }
     }
     return summary;

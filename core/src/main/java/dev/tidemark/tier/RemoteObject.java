@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param bytes the size of the batches, and so the position of the footer
  * @param id random and positive, since a restored cluster repeats offsets and epochs
  * @param parent the id of the object before this one; 0 for none
+ * @param arrivalMs when the last record arrived; negative in a name that release 0.4.0 can read
  */
 public record RemoteObject(
     int generation,
@@ -26,9 +27,15 @@ public record RemoteObject(
     int lastEpoch,
     int bytes,
     long id,
-    long parent) {
+    long parent,
+    long arrivalMs) {
   private static final int FIELDS = 9;
   private static final int OFFSET_DIGITS = 20;
+
+  /** The time from which retention by arrival counts. */
+  public long agesFromMs() {
+    return Math.max(maxTimestampMs, arrivalMs);
+  }
 
   /** The prefix of a topic's objects, below that of the cluster. */
   public static String prefixOf(Uuid topicId) {
@@ -52,7 +59,8 @@ public record RemoteObject(
             Integer.toString(lastEpoch),
             Integer.toString(bytes),
             Long.toHexString(id),
-            Long.toHexString(parent));
+            Long.toHexString(parent))
+        + (arrivalMs < 0 ? "" : "_" + arrivalMs);
   }
 
   /** Lists a partition's objects, and leaves out files of other origin. Blocks. */
@@ -75,7 +83,7 @@ public record RemoteObject(
   public static @Nullable RemoteObject parse(String name) {
     String[] words = name.split("_", -1);
     try {
-      return words.length != FIELDS
+      return words.length != FIELDS && words.length != FIELDS + 1
           ? null
           : new RemoteObject(
               Integer.parseInt(words[0]),
@@ -86,7 +94,8 @@ public record RemoteObject(
               Integer.parseInt(words[5]),
               Integer.parseInt(words[6]),
               Long.parseLong(words[7], 16),
-              Long.parseLong(words[8], 16));
+              Long.parseLong(words[8], 16),
+              words.length == FIELDS ? -1 : Long.parseLong(words[FIELDS]));
     } catch (NumberFormatException e) {
       return null;
     }

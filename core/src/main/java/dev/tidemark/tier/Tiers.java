@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.tidemark.env.ObjectStores;
 import dev.tidemark.env.Shard;
 import dev.tidemark.log.common.LogId;
+import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.EffectiveConfigs;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.RemoteKeys;
@@ -98,6 +99,10 @@ public final class Tiers {
           return start > mark.startOffset() ? mark.startingAt(start) : null;
         },
         done);
+  }
+
+  public boolean hasCurrentFormat() {
+    return ClusterFeatures.hasCurrentFormat(view.image());
   }
 
   public Bucket bucket() {

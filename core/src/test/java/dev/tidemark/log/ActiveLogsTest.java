@@ -92,8 +92,7 @@ class ActiveLogsTest {
     segment.onAppended(new BatchHeader().wrap(batch, batch.position()), 4096);
     segment.close();
 
-    assertThat(segment.mustRoll(100, 1, clock.wallMs(), LogConfig.defaults(), clock.wallMs()))
-        .isFalse();
+    assertThat(segment.mustRoll(100, 1, 0, LogConfig.defaults())).isFalse();
     assertThat(segment.hasOpenFiles()).isFalse();
   }
 

@@ -71,7 +71,8 @@ class BackgroundFilesFailureTest {
     fixture.append(log, 0, VALUE);
     fixture.append(log, 0, VALUE);
     log.syncs().flushAndWait();
-    assertThatThrownBy(() -> log.appendReplicated(fixture.replicated(2, 0, VALUE), true))
+    assertThatThrownBy(
+            () -> log.appendReplicated(fixture.replicated(2, 0, VALUE), ArrivalSource.NOW, true))
         .isInstanceOf(SegmentRollingException.class);
     fixture.disk.faults().failNext(DiskFaults.Change.CREATE, filesCreated);
     Throwable _ = catchThrowable(() -> log.truncation().truncateTo(1));

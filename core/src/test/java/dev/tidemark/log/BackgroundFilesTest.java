@@ -38,7 +38,7 @@ class BackgroundFilesTest {
   }
 
   private void startRoll() {
-    assertThatThrownBy(() -> log.appendReplicated(next(), true))
+    assertThatThrownBy(() -> log.appendReplicated(next(), ArrivalSource.NOW, true))
         .isInstanceOf(SegmentRollingException.class);
   }
 
@@ -55,7 +55,7 @@ class BackgroundFilesTest {
     shard.runAll();
     assertThat(segmentsSeen).containsExactly(3);
     names = fixture.dir().list();
-    log.appendReplicated(next(), true);
+    log.appendReplicated(next(), ArrivalSource.NOW, true);
     assertThat(fixture.dir().list()).isEqualTo(names);
     assertThat(fixture.openAfterKill(0).logEndOffset()).isEqualTo(3);
   }
@@ -117,7 +117,7 @@ class BackgroundFilesTest {
 
     shard.runAll();
     sync.runAndComplete();
-    log.appendReplicated(next(), true);
+    log.appendReplicated(next(), ArrivalSource.NOW, true);
     assertThat(segments()).containsExactly(1L);
     assertThat(LogFixture.bases(fixture.openAfterKill(0))).containsExactly(1L);
   }

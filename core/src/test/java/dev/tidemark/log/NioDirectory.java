@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -76,6 +77,11 @@ public final class NioDirectory implements Directory {
   @Override
   public long lastModifiedMs(String name) throws IOException {
     return Files.getLastModifiedTime(path.resolve(name)).toMillis();
+  }
+
+  @Override
+  public void setLastModifiedMs(String name, long timeMs) throws IOException {
+    Files.setLastModifiedTime(path.resolve(name), FileTime.fromMillis(timeMs));
   }
 
   @Override

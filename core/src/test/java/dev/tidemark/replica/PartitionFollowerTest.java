@@ -504,7 +504,7 @@ class PartitionFollowerTest {
               batch(1, epoch, "b"),
               false,
               false,
-              new AnnouncedRange(announced, 2),
+              new AnnouncedRange(announced, 2, List.of()),
               null,
               null));
       assertThat(cluster.end(2)).isEqualTo(epoch == 5 ? 2 : 1);

@@ -37,6 +37,9 @@ public interface Directory {
   /** A file's last modification time, in wall-clock milliseconds. */
   long lastModifiedMs(String name) throws IOException;
 
+  /** Sets that time until the next write. A power loss may undo this. */
+  void setLastModifiedMs(String name, long timeMs) throws IOException;
+
   /**
    * A value that stays the same for an unmodified file across reboots, and differs for a copy of
    * the file. Empty if the file system provides no such value.

@@ -2,6 +2,7 @@ package dev.tidemark.sim;
 
 import static org.apache.kafka.common.internals.Topic.GROUP_METADATA_TOPIC_NAME;
 
+import dev.tidemark.log.common.LogConfig;
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.ReadConfig;
 import dev.tidemark.sim.check.ReadChecks;
@@ -40,6 +41,8 @@ final class DrawnTopics {
   private static final int PERCENT_INVALID = 30;
   private static final int PERCENT_ALTERED = 35;
   private static final int PERCENT_COMPACTED_OFFSETS = 35;
+  private static final int PERCENT_BACKFILLED = 60;
+  private static final int PERCENT_BY_TIMESTAMPS = 25;
   private static final int MAX_PARTITIONS = 2;
   private static final int MAX_DELETE_RETENTION_MS = 5_000;
   private static final int MAX_RETENTION_MS = 60_000;
@@ -51,6 +54,7 @@ final class DrawnTopics {
       int partitions,
       boolean isCompressed,
       boolean isAltered,
+      boolean isBackfilled,
       Map<String, String> configs) {}
 
   private final SimulatedCluster cluster;
@@ -108,8 +112,18 @@ final class DrawnTopics {
         Feature.INVALID_BATCHES, randomness.fork("invalid").chance(PERCENT_INVALID))) {
       configs.putAll(InvalidBatches.LIMITS);
     }
+    SeededRandomness times = randomness.fork("times");
+    boolean isBackfilled = times.chance(PERCENT_BACKFILLED);
+    if (times.chance(PERCENT_BY_TIMESTAMPS)) {
+      configs.put(LogConfig.RETENTION_TIME, LogConfig.BY_RECORD);
+    }
     return new Topic(
-        name, 1 + randomness.nextInt(MAX_PARTITIONS), isCompressed, isAltered, configs);
+        name,
+        1 + randomness.nextInt(MAX_PARTITIONS),
+        isCompressed,
+        isAltered,
+        isBackfilled,
+        configs);
   }
 
   /** Additions to the nodes' {@code server.properties}. */
@@ -161,7 +175,8 @@ final class DrawnTopics {
           new DrawnProducer.Options(
               topic.isCompressed,
               topic.configs.keySet().containsAll(InvalidBatches.LIMITS.keySet()),
-              hasShortLivedProducers);
+              hasShortLivedProducers,
+              topic.isBackfilled);
       var producer = new DrawnProducer(cluster, topic.name, topic.partitions, options, violations);
       producers.add(producer);
       service.requireReads(topic.name);

@@ -141,6 +141,11 @@ final class VirtualDirectory implements Directory {
   }
 
   @Override
+  public void setLastModifiedMs(String name, long timeMs) throws IOException {
+    file(name).setModifiedMs(timeMs);
+  }
+
+  @Override
   public byte[] readAll(String name) throws IOException {
     return file(name).content();
   }

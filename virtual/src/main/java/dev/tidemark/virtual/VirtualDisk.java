@@ -311,7 +311,7 @@ public final class VirtualDisk {
   /**
    * Sets the clock for modification times, which retention uses for segments without timestamps.
    */
-  void useClock(LongSupplier clock) {
+  public void useClock(LongSupplier clock) {
     wallMs = clock;
   }
 

@@ -8,6 +8,7 @@ import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.FailureText;
 import dev.tidemark.cli.node.ConfigOptions;
 import dev.tidemark.env.Directory.OpenMode;
+import dev.tidemark.log.manifest.ManifestFile;
 import dev.tidemark.logdir.LogDirIdentity;
 import dev.tidemark.logdir.RestoredMarker;
 import dev.tidemark.server.fs.FileDirectory;
@@ -109,12 +110,18 @@ record OfflineRestore(ConfigOptions options, Path from) {
             "Verifying " + logDir, expected.files().stream().mapToLong(StoredFile::bytes).sum());
     try {
       for (StoredFile file : expected.files()) {
-        pass.verify(logDir.resolve(file.path()), file);
+        if (!isReplicaManifest(file)) { // which a restore edits
+          pass.verify(logDir.resolve(file.path()), file);
+        }
       }
       return true;
     } catch (IOException e) {
       return false;
     }
+  }
+
+  private static boolean isReplicaManifest(StoredFile file) {
+    return Path.of(file.path()).endsWith(ManifestFile.NAME);
   }
 
   private static String pendingPath(StoredFile file) {
@@ -160,8 +167,12 @@ record OfflineRestore(ConfigOptions options, Path from) {
     }
     for (StoredFile file : contents.files()) {
       Path target = logDir.resolve(pendingPath(file));
-      copier.copy(source.resolve(file.path()), target, file.modifiedMs());
+      // The records arrive now, or those of an old backup would expire at the first start.
+      copier.copy(source.resolve(file.path()), target, System.currentTimeMillis());
       copier.verify(target, file);
+      if (isReplicaManifest(file)) {
+        ManifestFile.forgetArrivals(new FileDirectory(requireNonNull(target.getParent())));
+      }
     }
     LogDirTree tree = LogDirTree.of(logDir);
     if (IS_ROOT) {

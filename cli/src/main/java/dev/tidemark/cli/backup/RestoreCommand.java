@@ -88,11 +88,6 @@ public final class RestoreCommand implements Callable<Integer> {
       description = "Default: each topic's own, or the number of brokers if that is lower.")
   @Nullable Short replicationFactor;
 
-  @Option(
-      names = "--keep-retention",
-      description = "Does not raise retention.ms, so that expired records are deleted at once.")
-  boolean keepsRetention;
-
   @Option(names = "--dry-run", description = "Checks and prints the changes, but makes none.")
   boolean isDryRun;
 
@@ -157,7 +152,6 @@ public final class RestoreCommand implements Callable<Integer> {
           new RestoreOptions(
               transfer.bytesPerSecond,
               replicationFactor,
-              keepsRetention,
               isDryRun,
               allowsUsedCluster,
               allowsNewReaders,

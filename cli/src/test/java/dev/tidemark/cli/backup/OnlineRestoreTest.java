@@ -132,7 +132,7 @@ class OnlineRestoreTest extends WithBackedUpCluster {
   }
 
   @Test
-  void expiredRecordsStayUnlessTheRetentionIsKept() throws Exception {
+  void oldRecordsChangeNoConfigAndGetAWarningOnlyIfTheyWouldExpire() throws Exception {
     cluster.create("t", 1, Map.of());
     cluster.write("t", List.of("new"));
     try (var producer = cluster.producer(Map.of())) {
@@ -144,15 +144,12 @@ class OnlineRestoreTest extends WithBackedUpCluster {
     }
     backup("").requireSuccess();
 
-    assertThat(restore("--topic t --as a").requireSuccess().err())
-        .contains("config set --topic a retention.ms=604800000");
-    restore("--topic t --as b --keep-retention").requireSuccess();
+    assertThat(restore("--topic t --as a").requireSuccess().err()).doesNotContain("retention");
+    assertThat(cluster.describe("a").explicitKeys()).isEmpty();
 
-    assertThat(
-            Duration.ofMillis(Long.parseLong(cluster.describe("a").configs().get("retention.ms")))
-                .toDays())
-        .isEqualTo(8);
-    assertThat(cluster.describe("b").explicitKeys()).isEmpty();
+    cluster.create("b", 1, Map.of("tidemark.retention.time", "record"));
+    assertThat(restore("--topic t --as b --dry-run").requireSuccess().err())
+        .contains("deleted when the restore ends");
   }
 
   @Test

@@ -67,6 +67,11 @@ final class CleanedDirectory implements Directory {
   }
 
   @Override
+  public void setLastModifiedMs(String name, long timeMs) throws IOException {
+    dir.setLastModifiedMs(cleaned(name), timeMs);
+  }
+
+  @Override
   public byte[] readAll(String name) throws IOException {
     return dir.readAll(cleaned(name));
   }

@@ -10,6 +10,12 @@ public final class LogConfig implements Cloneable {
   /** The flush.messages that syncs each record before it is acknowledged. */
   public static final long SYNC_EACH = 1;
 
+  /** The config that says from when {@code retention.ms} counts, and its values. */
+  public static final String RETENTION_TIME = "tidemark.retention.time";
+
+  public static final String BY_ARRIVAL = "arrival";
+  public static final String BY_RECORD = "record";
+
   private static final long DAY_MS = 86_400_000;
   private static final LogConfig DEFAULTS = new LogConfig();
 
@@ -20,6 +26,7 @@ public final class LogConfig implements Cloneable {
   private int indexIntervalBytes = 4096;
   private long retentionMs = 7 * DAY_MS;
   private long retentionBytes = -1;
+  private boolean retentionByArrival = true;
   private boolean delete = true;
   private boolean compact = false;
   private double minCleanableDirtyRatio = 0.5;
@@ -44,7 +51,7 @@ public final class LogConfig implements Cloneable {
 
   private LogConfig() {}
 
-  /** Kafka's defaults. */
+  /** Kafka's defaults, except that retention counts from arrival. */
   public static LogConfig defaults() {
     return DEFAULTS;
   }
@@ -187,6 +194,15 @@ public final class LogConfig implements Cloneable {
 
   public LogConfig withRetentionMs(long value) {
     return with(s -> s.retentionMs = value);
+  }
+
+  /** Whether retention applies, and counts from a record's arrival if its timestamp is older. */
+  public boolean expiresByArrival() {
+    return delete && retentionByArrival;
+  }
+
+  public LogConfig withRetentionByArrival(boolean value) {
+    return with(s -> s.retentionByArrival = value);
   }
 
   /** retention.bytes, -1 = unlimited. */

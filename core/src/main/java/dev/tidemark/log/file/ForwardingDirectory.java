@@ -67,6 +67,11 @@ public abstract class ForwardingDirectory implements Directory {
   }
 
   @Override
+  public void setLastModifiedMs(String name, long timeMs) throws IOException {
+    readyFor(name).setLastModifiedMs(name, timeMs);
+  }
+
+  @Override
   public String fileIdentity(String name) throws IOException {
     return readyFor(name).fileIdentity(name);
   }

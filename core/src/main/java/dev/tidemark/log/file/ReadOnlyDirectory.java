@@ -52,6 +52,11 @@ public record ReadOnlyDirectory(Directory directory) implements Directory {
   }
 
   @Override
+  public void setLastModifiedMs(String name, long timeMs) throws IOException {
+    throw rejected();
+  }
+
+  @Override
   public byte[] readAll(String name) throws IOException {
     return directory.readAll(name);
   }

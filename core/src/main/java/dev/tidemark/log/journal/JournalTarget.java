@@ -10,12 +10,20 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes journal entries into the segment of one {@code JournalMark}. Adjacent entries are joined,
  * because a write to part of a page that is not cached has to read that page first. Blocks.
  */
 final class JournalTarget {
+  private static final Logger LOG = LoggerFactory.getLogger(JournalTarget.class);
+
+  private final Directory partition;
+  private final String segment;
+  private final long foundBytes;
+  private final long foundModifiedMs;
   private final LogFile file;
   private final long recoveryPoint;
   private final List<byte[]> pending = new ArrayList<>();
@@ -24,10 +32,15 @@ final class JournalTarget {
   private int pendingBytes;
   private long endOffset;
 
-  private JournalTarget(LogFile file, long fileBytes, long recoveryPoint) {
-    this.file = file;
+  private JournalTarget(Directory partition, String segment, long recoveryPoint)
+      throws IOException {
+    this.partition = partition;
+    this.segment = segment;
     this.recoveryPoint = recoveryPoint;
-    this.fileBytes = fileBytes;
+    this.foundBytes = partition.size(segment);
+    this.foundModifiedMs = partition.lastModifiedMs(segment);
+    this.fileBytes = foundBytes;
+    this.file = partition.open(segment, Directory.OpenMode.READ_WRITE);
   }
 
   /** Returns null if the entry's mark has ended, or its segment was deleted. */
@@ -38,9 +51,7 @@ final class JournalTarget {
       Probe.JOURNAL_ENTRY_OUTDATED.reached();
       return null;
     }
-    long fileBytes = partition.size(segment);
-    return new JournalTarget(
-        partition.open(segment, Directory.OpenMode.READ_WRITE), fileBytes, recoveryPoint);
+    return new JournalTarget(partition, segment, recoveryPoint);
   }
 
   /**
@@ -92,8 +103,20 @@ final class JournalTarget {
     if (joined.position() > 0) {
       write(joined);
     }
+    if (!pending.isEmpty() && fileBytes == foundBytes) {
+      restoreFileTime();
+    }
     pending.clear();
     pendingBytes = 0;
+  }
+
+  /** The file's time tells when its records arrived, and the entries may be days old. */
+  private void restoreFileTime() {
+    try {
+      partition.setLastModifiedMs(segment, foundModifiedMs);
+    } catch (IOException e) {
+      LOG.warn("{}; its records stay for their retention from now on", e.getMessage());
+    }
   }
 
   private void write(ByteBuffer joined) throws IOException {

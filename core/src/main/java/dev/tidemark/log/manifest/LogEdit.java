@@ -1,5 +1,7 @@
 package dev.tidemark.log.manifest;
 
+import java.util.List;
+
 /** The changes to a {@link ReplicaManifest}, each a pure function. */
 public sealed interface LogEdit {
   ReplicaManifest applyTo(ReplicaManifest old);
@@ -132,6 +134,14 @@ public sealed interface LogEdit {
     @Override
     public ReplicaManifest applyTo(ReplicaManifest old) {
       return old.withPurged(mark);
+    }
+  }
+
+  /** Losing this edit leaves the times to the segments' files. */
+  record SetArrivals(List<Arrival> arrivals) implements LogEdit {
+    @Override
+    public ReplicaManifest applyTo(ReplicaManifest old) {
+      return old.withArrivals(arrivals);
     }
   }
 

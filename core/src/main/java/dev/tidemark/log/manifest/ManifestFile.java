@@ -20,7 +20,7 @@ public final class ManifestFile {
 
   public static final String NAME = "tidemark-manifest";
   private static final byte VERSION = 1;
-  private static final int MAX_BYTES = 512;
+  private static final int MAX_FIXED_BYTES = 512;
 
   private ManifestFile() {}
 
@@ -56,6 +56,14 @@ public final class ManifestFile {
     }
   }
 
+  /** Durably leaves the arrival times of a log that is not open to its segments' files. */
+  public static void forgetArrivals(Directory partition) throws IOException {
+    ReplicaManifest old = read(partition);
+    if (!old.arrivals().isEmpty()) {
+      write(partition, old.withArrivals(List.of()));
+    }
+  }
+
   private static ReplicaManifest parse(ByteBuffer file) {
     return new ReplicaManifest(
         file.getLong(),
@@ -68,12 +76,14 @@ public final class ManifestFile {
                 .mapToObj(i -> new PassTimes.Pass(file.getLong(), file.getLong()))
                 .toList()),
         new ReplicaManifest.Copied(file.getLong(), file.getInt()),
-        file.get() != 0);
+        file.get() != 0,
+        Arrival.readAll(file.limit(file.limit() - Integer.BYTES)));
   }
 
   /** Only a {@link LogEditor} may call this while the log is open. */
   public static void write(Directory partition, ReplicaManifest manifest) throws IOException {
-    ByteBuffer file = ByteBuffer.allocate(MAX_BYTES).put(VERSION);
+    byte[] arrivals = Arrival.toBytes(manifest.arrivals());
+    ByteBuffer file = ByteBuffer.allocate(MAX_FIXED_BYTES + arrivals.length).put(VERSION);
     file.putLong(manifest.logStartOffset()).putLong(manifest.expectedEndOffset());
     file.putLong(manifest.evicted().offset()).putInt(manifest.evicted().leaderEpoch());
     manifest.compaction().writeTo(file);
@@ -85,6 +95,7 @@ public final class ManifestFile {
         .forEach(pass -> file.putLong(pass.endOffset()).putLong(pass.wallMs()));
     file.putLong(manifest.copied().endOffset()).putInt(manifest.copied().sourceId());
     file.put((byte) (manifest.isRebuilt() ? 1 : 0));
+    file.put(arrivals); // earlier releases skip what follows their last field
     file.putInt(crc(file, file.position()));
     partition.writeAtomically(NAME, Arrays.copyOf(file.array(), file.position()));
     LegacyImport.deleteFiles(partition);

@@ -1,5 +1,7 @@
 package dev.tidemark.log.manifest;
 
+import java.util.List;
+
 /**
  * The facts about a replica that its segments do not show. Only a {@link LogEdit} changes them.
  *
@@ -9,6 +11,7 @@ package dev.tidemark.log.manifest;
  * @param evicted the last batch of the producers that were evicted, which recovery does not restore
  * @param copied the records that were copied from another replica, and not yet compared with all
  * @param isRebuilt whether this replaces a missing or damaged file, and awaits {@link LogEdit.Open}
+ * @param arrivals by ascending offset; empty as long as the files' modification times are right
  */
 public record ReplicaManifest(
     long logStartOffset,
@@ -18,7 +21,8 @@ public record ReplicaManifest(
     PurgeMark purged,
     PassTimes passes,
     Copied copied,
-    boolean isRebuilt) {
+    boolean isRebuilt,
+    List<Arrival> arrivals) {
   /** The expected end offset of a log that lacks an unknown number of records. */
   public static final long UNKNOWN_END = Long.MAX_VALUE;
 
@@ -31,7 +35,8 @@ public record ReplicaManifest(
           PurgeMark.NONE,
           PassTimes.NONE,
           Copied.NONE,
-          false);
+          false,
+          List.of());
 
   /** The records below an offset, and the broker that supplied them all, or -1. */
   public record Copied(long endOffset, int sourceId) {
@@ -51,41 +56,102 @@ public record ReplicaManifest(
 
   ReplicaManifest withStart(long next) {
     return new ReplicaManifest(
-        next, expectedEndOffset, evicted, compaction, purged, passes, copied, isRebuilt);
+        next, expectedEndOffset, evicted, compaction, purged, passes, copied, isRebuilt, arrivals);
   }
 
   ReplicaManifest withExpectedEnd(long next) {
     return new ReplicaManifest(
-        logStartOffset, next, evicted, compaction, purged, passes, copied, isRebuilt);
+        logStartOffset, next, evicted, compaction, purged, passes, copied, isRebuilt, arrivals);
   }
 
   ReplicaManifest withEvicted(Evicted next) {
     return new ReplicaManifest(
-        logStartOffset, expectedEndOffset, next, compaction, purged, passes, copied, isRebuilt);
+        logStartOffset,
+        expectedEndOffset,
+        next,
+        compaction,
+        purged,
+        passes,
+        copied,
+        isRebuilt,
+        arrivals);
   }
 
   ReplicaManifest withCompaction(CompactionState next) {
     return new ReplicaManifest(
-        logStartOffset, expectedEndOffset, evicted, next, purged, passes, copied, isRebuilt);
+        logStartOffset,
+        expectedEndOffset,
+        evicted,
+        next,
+        purged,
+        passes,
+        copied,
+        isRebuilt,
+        arrivals);
   }
 
   ReplicaManifest withPurged(PurgeMark next) {
     return new ReplicaManifest(
-        logStartOffset, expectedEndOffset, evicted, compaction, next, passes, copied, isRebuilt);
+        logStartOffset,
+        expectedEndOffset,
+        evicted,
+        compaction,
+        next,
+        passes,
+        copied,
+        isRebuilt,
+        arrivals);
   }
 
   ReplicaManifest withPasses(PassTimes next) {
     return new ReplicaManifest(
-        logStartOffset, expectedEndOffset, evicted, compaction, purged, next, copied, isRebuilt);
+        logStartOffset,
+        expectedEndOffset,
+        evicted,
+        compaction,
+        purged,
+        next,
+        copied,
+        isRebuilt,
+        arrivals);
   }
 
   ReplicaManifest withCopied(Copied next) {
     return new ReplicaManifest(
-        logStartOffset, expectedEndOffset, evicted, compaction, purged, passes, next, isRebuilt);
+        logStartOffset,
+        expectedEndOffset,
+        evicted,
+        compaction,
+        purged,
+        passes,
+        next,
+        isRebuilt,
+        arrivals);
   }
 
   ReplicaManifest withRebuilt(boolean next) {
     return new ReplicaManifest(
-        logStartOffset, expectedEndOffset, evicted, compaction, purged, passes, copied, next);
+        logStartOffset,
+        expectedEndOffset,
+        evicted,
+        compaction,
+        purged,
+        passes,
+        copied,
+        next,
+        arrivals);
+  }
+
+  ReplicaManifest withArrivals(List<Arrival> next) {
+    return new ReplicaManifest(
+        logStartOffset,
+        expectedEndOffset,
+        evicted,
+        compaction,
+        purged,
+        passes,
+        copied,
+        isRebuilt,
+        next);
   }
 }

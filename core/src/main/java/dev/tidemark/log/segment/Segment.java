@@ -37,6 +37,7 @@ public final class Segment {
   private long maxTimestampMs = UNKNOWN;
   private long offsetOfMaxTimestamp;
   private long firstTimestampMs = UNKNOWN;
+  private long fileTimeMs = UNKNOWN;
   private @Nullable SegmentSuffix suffix;
   private @Nullable LogFile file;
   private @Nullable LogFile keptFile; // idle, but open: see keepOpenUntilSynced
@@ -244,8 +245,7 @@ public final class Segment {
   }
 
   /** Whether the next batches need a new segment. Relative offsets must fit an int (KAFKA-6264). */
-  public boolean mustRoll(
-      int bytes, long lastOffset, long newestTimestampMs, LogConfig config, long nowMs)
+  public boolean mustRoll(int bytes, long lastOffset, long ageMs, LogConfig config)
       throws IOException {
     if (size == 0) {
       return lastOffset - baseOffset > Integer.MAX_VALUE;
@@ -253,7 +253,7 @@ public final class Segment {
     return size > config.segmentBytes() - bytes
         || lastOffset - baseOffset > Integer.MAX_VALUE
         || isAnIndexFull(config.indexBytes())
-        || age(newestTimestampMs, nowMs) > config.rollMs() - jitterMs(config);
+        || ageMs > config.rollMs() - jitterMs(config);
   }
 
   /**
@@ -280,7 +280,8 @@ public final class Segment {
     return Math.max(1, maxBytes / entryBytes - 1);
   }
 
-  private long age(long newestTimestampMs, long nowMs) throws IOException {
+  /** The span of the timestamps with a new one, or without timestamps the time since creation. */
+  public long ageMs(long newestTimestampMs, long nowMs) throws IOException {
     return firstTimestampMs() >= 0 && newestTimestampMs >= 0
         ? newestTimestampMs - firstTimestampMs()
         : nowMs - createdMs;
@@ -446,6 +447,14 @@ public final class Segment {
    */
   public long largestTimestampMs() throws IOException {
     return maxTimestampMs() >= 0 ? maxTimestampMs() : dir.lastModifiedMs(name());
+  }
+
+  /** The file's modification time as of the first call, so that later writes do not count. */
+  public long fileTimeMs() throws IOException {
+    if (fileTimeMs == UNKNOWN) {
+      fileTimeMs = dir.lastModifiedMs(name());
+    }
+    return fileTimeMs;
   }
 
   // --- opening ---

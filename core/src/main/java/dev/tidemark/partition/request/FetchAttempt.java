@@ -3,9 +3,11 @@ package dev.tidemark.partition.request;
 import dev.tidemark.log.common.AbortedTxn;
 import dev.tidemark.log.common.LogOffsetOutOfRangeException;
 import dev.tidemark.log.common.LogRead;
+import dev.tidemark.log.manifest.Arrival;
 import dev.tidemark.partition.Partitions;
 import dev.tidemark.protocol.FileRecords;
 import dev.tidemark.protocol.LegacyErrors;
+import dev.tidemark.protocol.field.PrivateField;
 import dev.tidemark.protocol.request.ReceivedRequest;
 import dev.tidemark.replica.PartitionFollower;
 import dev.tidemark.replica.PartitionLeader;
@@ -228,6 +230,12 @@ final class FetchAttempt {
     if (read.slice() == null) {
       data.setRecords(ReceivedRequest.NO_RECORDS);
     } else {
+      if (reader.isMirror()) {
+        // Records from the bucket arrive at their copy, and go when the source deletes them.
+        List<Arrival> arrivals =
+            isHistory ? List.of() : partition.log().arrivals().toAnnounce(read);
+        PrivateField.ARRIVALS.put(data, Arrival.toBytes(arrivals));
+      }
       bytes += read.length();
       historyBytes += isHistory ? read.length() : 0;
       bytesLeft = Math.max(0, bytesLeft - read.length());

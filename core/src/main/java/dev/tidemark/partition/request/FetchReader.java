@@ -1,5 +1,6 @@
 package dev.tidemark.partition.request;
 
+import dev.tidemark.protocol.field.PrivateField;
 import dev.tidemark.protocol.field.ReadPointField;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -12,8 +13,10 @@ import org.jspecify.annotations.Nullable;
  * @param version the version of its Fetch request
  * @param rack its rack; empty if it sent none
  * @param urgent whether it waits for particular records, as the client library does
+ * @param isMirror whether it copies the records, and so needs their arrival times
  */
-public record FetchReader(boolean readCommitted, short version, String rack, boolean urgent) {
+public record FetchReader(
+    boolean readCommitted, short version, String rack, boolean urgent, boolean isMirror) {
   private static final short FIRST_VERSION_WITH_RACK = 11;
   private static final short FIRST_VERSION_WITH_TOPIC_ID = 13;
 
@@ -22,7 +25,8 @@ public record FetchReader(boolean readCommitted, short version, String rack, boo
         request.isolationLevel() == IsolationLevel.READ_COMMITTED.id(),
         version,
         request.rackId(),
-        ReadPointField.isImpliedBy(clientId));
+        ReadPointField.isImpliedBy(clientId),
+        PrivateField.ARRIVALS.isIn(request));
   }
 
   boolean knowsTopicIds() {

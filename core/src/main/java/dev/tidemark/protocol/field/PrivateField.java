@@ -100,6 +100,12 @@ public enum PrivateField {
       "FetchResponse.responses.partitions",
       "int64 offset, int32 epoch",
       "The fetch offset and last fetched epoch that the leader used, if records in flight have outdated the requested ones."),
+  ARRIVALS(
+      10_180,
+      Release.SIXTH,
+      "FetchRequest FetchResponse.responses.partitions",
+      "request: empty; response: int64 start offset, int64 end offset, int32 leader epoch and int64 milliseconds, repeated",
+      "When the returned records arrived. A follower gets it unless that was just now. A mirror requests it, and then gets it with all records."),
   EARLIER_PRODUCERS(
       10_170,
       Release.FIFTH,

@@ -1,6 +1,7 @@
 package dev.tidemark.replica.fetch;
 
 import dev.tidemark.log.epoch.EpochStart;
+import dev.tidemark.log.manifest.Arrival;
 import dev.tidemark.log.manifest.CompactionMark;
 import dev.tidemark.log.manifest.CompactionState;
 import dev.tidemark.log.manifest.PurgeMark;
@@ -73,6 +74,9 @@ final class ReplicaFetchFields {
       range.epochs().forEach(one -> field.putInt(one.epoch()).putLong(one.startOffset()));
       PrivateField.RECORD_EPOCHS.put(data, field.array());
     }
+    if (!range.arrivals().isEmpty()) {
+      PrivateField.ARRIVALS.put(data, Arrival.toBytes(range.arrivals()));
+    }
     PurgeNotice purged = response.purged();
     if (purged != null) {
       ByteBuffer field =
@@ -109,7 +113,11 @@ final class ReplicaFetchFields {
   static AnnouncedRange rangeIn(PartitionData data) {
     ByteBuffer field = PrivateField.RECORDS_END.bufferIn(data, Long.BYTES);
     long endOffset = field == null ? PrivateField.LOG_END_OFFSET.longIn(data, -1) : field.getLong();
-    return new AnnouncedRange(epochsIn(data), endOffset < 0 ? Long.MAX_VALUE : endOffset);
+    ByteBuffer arrivals = PrivateField.ARRIVALS.bufferIn(data, 0);
+    return new AnnouncedRange(
+        epochsIn(data),
+        endOffset < 0 ? Long.MAX_VALUE : endOffset,
+        arrivals == null ? List.of() : Arrival.readAll(arrivals));
   }
 
   private static List<EpochStart> epochsIn(PartitionData data) {

@@ -41,6 +41,8 @@ final class ObjectWriter {
    * What the shard knows of the object.
    *
    * @param mark the mark that the object extends
+   * @param arrivalMs see {@link RemoteObject#arrivalMs}
+   * @param minTimestampMs the least that the name may give as the largest timestamp
    * @param epochs the log's, to check those of the batches
    */
   record Plan(
@@ -49,6 +51,8 @@ final class ObjectWriter {
       long startOffset,
       long id,
       long nowMs,
+      long arrivalMs,
+      long minTimestampMs,
       List<EpochStart> epochs,
       int rangeBytes) {}
 
@@ -86,12 +90,13 @@ final class ObjectWriter {
             plan.mark.generation(),
             plan.startOffset,
             endOffset,
-            maxMs < 0 ? plan.nowMs : maxMs,
+            Math.max(plan.minTimestampMs, maxMs < 0 ? plan.nowMs : maxMs),
             epochs.get(0).epoch(),
             epochs.get(epochs.size() - 1).epoch(),
             bytes,
             plan.id,
-            plan.mark.head());
+            plan.mark.head(),
+            plan.arrivalMs);
     Footer footer = new Footer(ranges, epochs, aborted);
     byte[] tail = footer.toBytes(plan.id);
     digest.update(tail);

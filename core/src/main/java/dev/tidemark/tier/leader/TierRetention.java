@@ -166,7 +166,9 @@ final class TierRetention {
       RemoteObject object = span.object();
       if (object != null) { // a missing one goes with the next
         bytes -= object.bytes();
-        if (!applies || !isExpired(object.maxTimestampMs(), bytes)) {
+        long timeMs =
+            log.config().expiresByArrival() ? object.agesFromMs() : object.maxTimestampMs();
+        if (!applies || !isExpired(timeMs, bytes)) {
           break;
         }
         Probe.TIER_OBJECT_EXPIRED.reached();

@@ -116,13 +116,17 @@ final class Upload {
     return nextOffset < limit && parts.size() < MAX_PARTS && aborted.size() < MAX_ABORTED;
   }
 
-  private void write() {
+  private void write() throws IOException {
     if (parts.isEmpty()) {
       finish(null, null);
       return;
     }
     long id = Math.max(1, context.shard().randomness().nextLong() >>> 1);
     long nowMs = context.shard().clock().wallMs();
+    long arrivalMs = log.arrivals().latestMs(startOffset, nextOffset, nowMs);
+    // Release 0.4.0 would not find an object with a longer name. It allows for an overstated
+    // timestamp, which only makes a search read the footer.
+    boolean hasField = context.tiers().hasCurrentFormat();
     ObjectWriter writer =
         new ObjectWriter(
             new ObjectWriter.Plan(
@@ -131,6 +135,8 @@ final class Upload {
                 startOffset,
                 id,
                 nowMs,
+                hasField ? arrivalMs : -1,
+                !hasField && log.config().expiresByArrival() ? arrivalMs : -1,
                 log.epochs().epochStarts(),
                 partBytes() / RANGES_PER_PART),
             parts,

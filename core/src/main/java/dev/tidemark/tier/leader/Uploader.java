@@ -25,7 +25,7 @@ final class Uploader {
                   object.endOffset(),
                   object.lastEpoch(),
                   object.id(),
-                  mark.summary().plus(object.bytes(), object.maxTimestampMs()))
+                  mark.summary().plus(object.bytes(), object.maxTimestampMs(), object.arrivalMs()))
               .ownedBy(owner)
           : null;
     }

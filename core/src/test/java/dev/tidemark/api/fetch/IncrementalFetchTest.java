@@ -49,7 +49,11 @@ class IncrementalFetchTest {
         session.inOrder().stream().map(FetchedPartition::position).toList();
     router.fetch(
         new ConsumerFetch(
-            new FetchReader(false, SESSION_VERSION, rack, false), positions, 1, 500, maxWaitMs),
+            new FetchReader(false, SESSION_VERSION, rack, false, false),
+            positions,
+            1,
+            500,
+            maxWaitMs),
         results::add,
         Assertions::fail);
     return results;

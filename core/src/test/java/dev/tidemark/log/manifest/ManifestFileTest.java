@@ -30,7 +30,8 @@ class ManifestFileTest {
             new LogEdit.Evict(3, 4),
             new LogEdit.RaiseMark(new CompactionMark(9, 7, 8, 10, 11)),
             new LogEdit.Purge(5, 6, 12),
-            new LogEdit.FinishPass(8, 6, 13))
+            new LogEdit.FinishPass(8, 6, 13),
+            new LogEdit.SetArrivals(List.of(new Arrival(1, 14, 15, 16))))
         .forEach(editor::apply);
     editor.commit();
     return editor.current();
@@ -78,7 +79,8 @@ class ManifestFileTest {
                 new PurgeMark(7, -99),
                 PassTimes.NONE,
                 ReplicaManifest.Copied.NONE,
-                false));
+                false,
+                List.of()));
   }
 
   @Test

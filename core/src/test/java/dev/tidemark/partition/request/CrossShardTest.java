@@ -320,7 +320,11 @@ class CrossShardTest {
     Runnable cancel =
         router.fetch(
             new ConsumerFetch(
-                new FetchReader(false, (short) 12, "", false), wanted, minBytes, maxBytes, 500),
+                new FetchReader(false, (short) 12, "", false, false),
+                wanted,
+                minBytes,
+                maxBytes,
+                500),
             fetched::add,
             ShardCalls::rethrow);
     settle();

@@ -68,7 +68,8 @@ class FetchAttemptReleaseTest {
     FetchAttempt attempt =
         new FetchAttempt(
             partitions,
-            new ConsumerFetch(new FetchReader(true, (short) 17, "", false), List.of(), 0, 5000, 0),
+            new ConsumerFetch(
+                new FetchReader(true, (short) 17, "", false, false), List.of(), 0, 5000, 0),
             ReplicaSelector.LEADER,
             replica -> Errors.NONE);
     attempt.readAll(List.of(wanted));

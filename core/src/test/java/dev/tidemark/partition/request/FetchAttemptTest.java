@@ -59,7 +59,11 @@ class FetchAttemptTest {
     return new FetchAttempt(
         local.partitions,
         new ConsumerFetch(
-            new FetchReader(readCommitted, SESSION_VERSION, "", false), List.of(), 0, maxBytes, 0),
+            new FetchReader(readCommitted, SESSION_VERSION, "", false, false),
+            List.of(),
+            0,
+            maxBytes,
+            0),
         ReplicaSelector.LEADER,
         replica -> Errors.NONE);
   }

@@ -1,5 +1,6 @@
 package dev.tidemark.server.declared;
 
+import dev.tidemark.log.common.LogConfig;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
@@ -41,6 +42,11 @@ final class RecordLoss {
     if (key.equals(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG)) {
       return Boolean.parseBoolean(before)
           && (value == null || !Boolean.parseBoolean(value.strip()));
+    }
+    if (key.equals(LogConfig.RETENTION_TIME)) {
+      return policies.contains(DELETE)
+          && before.strip().equals(LogConfig.BY_ARRIVAL)
+          && (value == null || !value.strip().equals(LogConfig.BY_ARRIVAL));
     }
     // If the same run adds the limit's policy, that change needs the consent.
     String policy = LIMITS.get(key);

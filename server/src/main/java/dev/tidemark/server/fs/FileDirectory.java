@@ -13,6 +13,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -140,6 +141,16 @@ public final class FileDirectory implements Directory {
       return Files.getLastModifiedTime(file).toMillis();
     } catch (IOException e) {
       throw FileOperationException.of("examine", file, e);
+    }
+  }
+
+  @Override
+  public void setLastModifiedMs(String name, long timeMs) throws IOException {
+    Path file = resolve(name);
+    try {
+      Files.setLastModifiedTime(file, FileTime.fromMillis(timeMs));
+    } catch (IOException e) {
+      throw FileOperationException.of("set the time of", file, e);
     }
   }
 

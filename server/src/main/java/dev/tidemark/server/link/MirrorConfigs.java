@@ -1,5 +1,6 @@
 package dev.tidemark.server.link;
 
+import dev.tidemark.log.common.LogConfig;
 import dev.tidemark.metadata.SchemasTopic;
 import dev.tidemark.protocol.TopicLink;
 import java.util.List;
@@ -61,6 +62,11 @@ final class MirrorConfigs {
         .removeIf(one ->
             !COPIED.contains(one.getKey())
                 && !isAdopted(one.getKey(), one.getValue(), original, mirror));
+    // Only to an existing mirror, whose creation would fail on a cluster below level 6.
+    String time = original.configs().get(LogConfig.RETENTION_TIME);
+    if (time != null && mirror != null && mirror.configs().containsKey(LogConfig.RETENTION_TIME)) {
+      configs.put(LogConfig.RETENTION_TIME, time);
+    }
     String difference = original.configs().get(TIMESTAMP_DIFFERENCE);
     if (difference != null) {
       for (String key :
@@ -104,6 +110,7 @@ final class MirrorConfigs {
     left.keySet().removeAll(copied(original, mirror).keySet());
     left.keySet().removeIf(key -> TopicLink.isLinkKey(key) || key.equals(TIMESTAMP_DIFFERENCE));
     left.remove(SchemasTopic.MANAGED); // the first registration after a promotion sets it
+    left.remove(LogConfig.RETENTION_TIME); // it follows once the mirror exists
     left.remove(TopicFacts.MESSAGE_FORMAT); // there is only one format here
     if (mirror != null) {
       left.entrySet().removeAll(mirror.configs().entrySet());

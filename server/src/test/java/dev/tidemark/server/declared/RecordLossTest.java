@@ -32,6 +32,10 @@ class RecordLossTest {
           delete         | remote.storage.enable          | true  |                | true
           delete         | remote.storage.enable          | false | true           | false
           delete         | local.retention.ms             | 100   | 99             | false
+          delete         | tidemark.retention.time        | arrival | record       | true
+          delete         | tidemark.retention.time        | arrival |              | true
+          delete         | tidemark.retention.time        | record | arrival       | false
+          compact        | tidemark.retention.time        | arrival | record       | false
           delete         | max.message.bytes              | 100   | 99             | false
           """)
   void aChangeDropsRecordsIfItKeepsFewer(

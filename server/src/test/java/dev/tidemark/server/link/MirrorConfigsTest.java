@@ -40,6 +40,17 @@ class MirrorConfigsTest {
   }
 
   @Test
+  void theRetentionTimeFollowsASourceThatHasOne() {
+    var byArrival = topic(1, Map.of("tidemark.retention.time", "arrival"));
+    var byRecord = topic(1, Map.of("tidemark.retention.time", "record"));
+
+    assertThat(MirrorConfigs.copied(byArrival, byRecord)).isEqualTo(byArrival.configs());
+    assertThat(MirrorConfigs.copied(byRecord, byArrival)).isEqualTo(byRecord.configs());
+    assertThat(MirrorConfigs.copied(topic(1, Map.of()), byRecord)).isEmpty();
+    assertThat(MirrorConfigs.leftBehind(byRecord, null)).isEmpty();
+  }
+
+  @Test
   void tieringIsListedAndNotCopied() {
     var original = topic(1, Map.of("remote.storage.enable", "true", "local.retention.ms", "5"));
 

@@ -46,6 +46,10 @@ final class CommittedLog {
   private Consumer<TransactionSpan> onMarker = span -> {};
   private boolean isCompacted;
   private long deleteRetentionMs = Long.MAX_VALUE;
+
+  /** By leader epoch and end offset. A mirror has none, since it follows its source. */
+  private final Map<Integer, TreeMap<Long, Long>> arrivalsMs = new TreeMap<>();
+
   private long endOffset;
   private long deletableOffset;
   private long compactionHorizon;
@@ -339,6 +343,20 @@ final class CommittedLog {
   /** The latest time that a clock which is not far ahead may show now. */
   long latestTrustedWallMs() {
     return clocks.latestWallMs(violations.nowMs());
+  }
+
+  /** A leader has just appended the records below this offset. */
+  void onArrived(int leaderEpoch, long endOffset) {
+    arrivalsMs
+        .computeIfAbsent(leaderEpoch, _ -> new TreeMap<>())
+        .putIfAbsent(endOffset, violations.nowMs());
+  }
+
+  /** Whether some broker may take the batch to have arrived more than this long ago. */
+  boolean mayHaveStayed(CommittedBatch one, long retentionMs) {
+    TreeMap<Long, Long> ofEpoch = arrivalsMs.get(one.batch.partitionLeaderEpoch());
+    Map.Entry<Long, Long> arrival = ofEpoch == null ? null : ofEpoch.higherEntry(one.lastOffset);
+    return arrival == null || violations.nowMs() - arrival.getValue() + clocks.ms() > retentionMs;
   }
 
   /** Whether some broker may see the batch as older than {@code delete.retention.ms}. */

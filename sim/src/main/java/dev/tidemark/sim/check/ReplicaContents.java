@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
@@ -311,8 +311,13 @@ final class ReplicaContents {
     NodeClock clock = node.machine().clock();
     // A clock that is far ahead excuses nothing beyond what the other brokers' clocks do.
     long nowMs = clock.isFarAhead() ? model.latestTrustedWallMs() : clock.wallMs();
-    Predicate<DecodedRecord> isExpired =
-        record -> config.retentionMs() >= 0 && nowMs - record.timestamp() > config.retentionMs();
+    BiPredicate<CommittedBatch, DecodedRecord> isExpired =
+        (batch, record) ->
+            config.retentionMs() >= 0
+                && nowMs - record.timestamp() > config.retentionMs()
+                && (!config.expiresByArrival()
+                    || record.timestamp() < 0
+                    || model.mayHaveStayed(batch, config.retentionMs()));
     return model.between(start, end).stream()
         .allMatch(one ->
             one.records().stream()
@@ -320,6 +325,6 @@ final class ReplicaContents {
                     record.offset() < start
                         || record.offset() >= end
                         || model.isRemovable(one, record)
-                        || (config.delete() && (isFull || isExpired.test(record)))));
+                        || (config.delete() && (isFull || isExpired.test(one, record)))));
   }
 }

@@ -111,6 +111,9 @@ final class ReplicaTracker {
           "%s on node %d leads in epoch %d with records of epoch %d"
               .formatted(log.id(), nodeId, leaderEpoch, log.epochs().latestEpoch()));
     }
+    if (currentLeader != null && end > endOffset && endOffset >= 0 && model.mirror == null) {
+      model.committed.onArrived(leaderEpoch, end);
+    }
     contents.checkLogStart();
     contents.checkPolicy();
     if (end != endOffset) {

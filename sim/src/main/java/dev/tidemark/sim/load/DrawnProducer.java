@@ -42,6 +42,8 @@ public final class DrawnProducer {
   /** How far timestamps are backdated, so that brokers treat the producer as idle. */
   private static final long IDLE_MS = 400_000;
 
+  private static final int MAX_BACKFILL_MS = 20 * 86_400_000;
+
   /** Brokers validate a batch that decompresses to this size in the background. */
   private static final int LARGE_BYTES = 300_000;
 
@@ -74,8 +76,10 @@ public final class DrawnProducer {
    *     InvalidBatches#LIMITS}
    * @param changesProducerId whether each batch has a new producer id, so that brokers must evict
    *     producers
+   * @param backfills whether half of the batches without a producer id have timestamps of days ago
    */
-  public record Options(boolean compresses, boolean sendsInvalid, boolean changesProducerId) {}
+  public record Options(
+      boolean compresses, boolean sendsInvalid, boolean changesProducerId, boolean backfills) {}
 
   public DrawnProducer(
       SimulatedCluster cluster,
@@ -182,8 +186,12 @@ public final class DrawnProducer {
     }
   }
 
+  private long backfilledMs() {
+    return options.backfills && randomness.chance(50) ? randomness.nextInt(MAX_BACKFILL_MS) : 0;
+  }
+
   private MemoryRecords batch(int version) {
-    long nowMs = client.wallMs() - (options.changesProducerId ? IDLE_MS : 0);
+    long nowMs = client.wallMs() - (options.changesProducerId ? IDLE_MS : backfilledMs());
     SimpleRecord[] records = new SimpleRecord[1 + randomness.nextInt(MAX_RECORDS)];
     for (int i = 0; i < records.length; i++) {
       byte[] key = ("k" + (requests + randomness.nextInt(RECENT_KEYS))).getBytes(UTF_8);

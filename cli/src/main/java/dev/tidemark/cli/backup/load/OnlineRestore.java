@@ -16,12 +16,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.config.TopicConfig;
 
 /**
  * One run of {@code restore} into a running cluster. Its only state is in the cluster: the topics'
@@ -108,20 +105,8 @@ public record OnlineRestore(
             false,
             OnlineRestore::warn);
       }
-      Map<String, String> configs = new TreeMap<>(RestoredConfigs.afterRecords(saved));
-      OptionalLong retentionMs =
-          RestoredConfigs.longerRetentionMs(state, System.currentTimeMillis());
-      if (retentionMs.isPresent() && !options.keepsRetention()) {
-        configs.put(TopicConfig.RETENTION_MS_CONFIG, String.valueOf(retentionMs.getAsLong()));
-        System.err.printf(
-            "Warning: %s has expired records, so its retention.ms is raised to %d, also for new records. Once the old ones are read, run 'tidemark config set --topic %s retention.ms=%s%s'.%n",
-            topic.name(),
-            retentionMs.getAsLong(),
-            topic.name(),
-            saved.effective(TopicConfig.RETENTION_MS_CONFIG),
-            options.connection());
-      }
-      List<AlterConfigOp> operations = new ArrayList<>(ClusterAccess.setting(configs));
+      List<AlterConfigOp> operations =
+          new ArrayList<>(ClusterAccess.setting(RestoredConfigs.afterRecords(saved)));
       operations.add(RestoredConfigs.END_RESTORE);
       changes.put(topic.resource(), operations);
     }

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 public record RestoreOptions(
     double bytesPerSecond,
     @Nullable Short replicationFactor,
-    boolean keepsRetention,
     boolean isDryRun,
     boolean allowsUsedCluster,
     boolean allowsNewReaders,

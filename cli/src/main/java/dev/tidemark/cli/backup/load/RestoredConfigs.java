@@ -1,13 +1,10 @@
 package dev.tidemark.cli.backup.load;
 
-import dev.tidemark.cli.backup.store.Chunk;
 import dev.tidemark.cli.backup.store.SavedTopic;
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.protocol.field.RestoreField;
 import dev.tidemark.server.link.TopicFacts;
-import java.time.Duration;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -19,7 +16,6 @@ final class RestoredConfigs {
       new AlterConfigOp(new ConfigEntry(RestoreField.CONFIG, null), AlterConfigOp.OpType.DELETE);
 
   private static final String POLICY = TopicConfig.CLEANUP_POLICY_CONFIG;
-  private static final long MAX_GRACE_MS = Duration.ofDays(1).toMillis();
 
   private RestoredConfigs() {}
 
@@ -76,36 +72,13 @@ final class RestoredConfigs {
     return saved.effective(POLICY).contains(TopicConfig.CLEANUP_POLICY_DELETE);
   }
 
-  /**
-   * A {@code retention.ms} that gives consumers time for the records, if some have expired. It also
-   * applies to new records, so it grows only by the age of the backup and a grace period.
-   */
-  static OptionalLong longerRetentionMs(TopicState state, long nowMs) {
-    SavedTopic saved = state.topic().saved();
-    String savedValue = saved.effective(TopicConfig.RETENTION_MS_CONFIG);
-    if (state.hasSettled(TopicConfig.RETENTION_MS_CONFIG)
-        && state.existsAnd(found -> outlasts(found, savedValue))) {
-      return OptionalLong.empty();
-    }
-    long retentionMs = Long.parseLong(savedValue.strip());
-    long oldestMs =
-        saved.partitions().stream()
+  /** Whether a topic that expires by timestamps would delete restored records at once. */
+  static boolean hasExpiredTimestamps(SavedTopic saved, long nowMs) {
+    long retentionMs = Long.parseLong(saved.effective(TopicConfig.RETENTION_MS_CONFIG).strip());
+    return deletes(saved)
+        && retentionMs >= 0
+        && saved.partitions().stream()
             .flatMap(partition -> partition.chunks().stream())
-            .mapToLong(Chunk::oldestMs)
-            .reduce(nowMs, Math::min);
-    if (!deletes(saved) || retentionMs < 0 || nowMs - oldestMs <= retentionMs) {
-      return OptionalLong.empty();
-    }
-    // Older records were only waiting for their segment to expire, or have wrong timestamps.
-    long ageMs = Math.min(nowMs - oldestMs, retentionMs + Math.max(0, nowMs - saved.savedMs()));
-    return OptionalLong.of(ageMs + Math.min(MAX_GRACE_MS, retentionMs));
-  }
-
-  /** Whether somebody has raised the retention during an interruption. */
-  private static boolean outlasts(TopicFacts topic, String retentionMs) {
-    long ownMs =
-        Long.parseLong(
-            topic.configs().getOrDefault(TopicConfig.RETENTION_MS_CONFIG, retentionMs).strip());
-    return ownMs < 0 || ownMs > Long.parseLong(retentionMs.strip());
+            .anyMatch(chunk -> nowMs - chunk.oldestMs() > retentionMs);
   }
 }

@@ -52,10 +52,7 @@ record RestoredTiering(ClusterAccess cluster, PlanText text) {
               .formatted(state.name(), Phrases.megabytes((double) saved.bytes()), obstacle.get()));
       return without(state, configsOf(saved).keySet());
     }
-    // Without uploads these equal the total retention, and would keep the restore from raising it.
-    return isSet(saved, TopicConfig.REMOTE_LOG_COPY_DISABLE_CONFIG)
-        ? without(state, LOCAL_LIMITS)
-        : state;
+    return state;
   }
 
   /** Asks the controller, since reading the cluster's bucket would need a further permission. */

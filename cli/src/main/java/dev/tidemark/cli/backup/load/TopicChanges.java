@@ -1,9 +1,12 @@
 package dev.tidemark.cli.backup.load;
 
+import static dev.tidemark.log.common.LogConfig.RETENTION_TIME;
+
 import dev.tidemark.cli.backup.store.SavedTopic;
 import dev.tidemark.cli.backup.transfer.ClusterAccess;
 import dev.tidemark.cli.backup.transfer.ClusterException;
 import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.log.common.LogConfig;
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.protocol.field.RestoreField;
 import dev.tidemark.server.diagnosis.Phrases;
@@ -12,7 +15,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
@@ -23,7 +25,6 @@ import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.server.config.ServerTopicConfigSynonyms;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +60,15 @@ record TopicChanges(
     }
     String size = Phrases.megabytes((double) topic.saved().bytes());
     add("topic", topic.name(), "records", state.isPartlyLoaded() ? "some" : null, size);
-    for (var config : finalConfigs(state, effective).entrySet()) {
+    SortedMap<String, String> configs = finalConfigs(state, effective);
+    String time = configs.getOrDefault(RETENTION_TIME, effective.getOrDefault(RETENTION_TIME, ""));
+    if (!time.strip().equals(LogConfig.BY_ARRIVAL)
+        && RestoredConfigs.hasExpiredTimestamps(topic.saved(), System.currentTimeMillis())) {
+      text.warn(
+          "%s has records whose timestamps are past its retention.ms. Unless the cluster runs release 0.5.0 or later and the topic has %s=%s, they are deleted when the restore ends."
+              .formatted(topic.name(), RETENTION_TIME, LogConfig.BY_ARRIVAL));
+    }
+    for (var config : configs.entrySet()) {
       String old = existing == null ? null : existing.configs().get(config.getKey());
       add("config", "topic " + topic.name(), config.getKey(), old, config.getValue());
     }
@@ -137,16 +146,6 @@ record TopicChanges(
     String slack = saved.configs().get(CommitConfig.SLACK);
     if (slack != null) {
       configs.put(CommitConfig.SLACK, slack);
-    }
-    OptionalLong retentionMs = RestoredConfigs.longerRetentionMs(state, System.currentTimeMillis());
-    if (retentionMs.isPresent() && !options.keepsRetention()) {
-      // The exact value depends on when the restore ends.
-      configs.put(
-          TopicConfig.RETENTION_MS_CONFIG,
-          "about " + Phrases.duration(retentionMs.getAsLong() / 1_000));
-      text.note(
-          "%s has expired records, so its retention.ms of %s is raised, unless you pass --keep-retention."
-              .formatted(state.name(), saved.effective(TopicConfig.RETENTION_MS_CONFIG)));
     }
     return configs;
   }
