@@ -39,6 +39,7 @@ public final class ArrivalTimes {
   private List<Arrival> known = List.of();
 
   private boolean hasReadManifest;
+  private boolean hasNewRange;
 
   /** The lowest offset whose time has not been compared with its file's. */
   private long uncheckedOffset = NONE;
@@ -82,9 +83,21 @@ public final class ArrivalTimes {
     }
   }
 
-  /** Call after each write of batches. */
-  void onWritten(long monotonicMs) {
+  /**
+   * Call after each write of batches. A file's time that is too early would expire them after a
+   * crash, so the first write of a range does not leave that check to the next checkpoint.
+   */
+  void onWritten(long monotonicMs) throws IOException {
     idleSinceMs = monotonicMs;
+    BackgroundFiles background = state.background();
+    if (hasNewRange && background != null) {
+      hasNewRange = false;
+      long fileMs = state.dir.lastModifiedMs(state.segments.active().name());
+      if (fileMs + PRECISION_MS < known.getLast().timeMs()) {
+        store();
+        background.commitManifest();
+      }
+    }
   }
 
   private boolean continues(Arrival last, Arrival next) {
@@ -106,6 +119,7 @@ public final class ArrivalTimes {
     }
     known.subList(0, indexOf(state.logStartOffset())).clear();
     known.add(next);
+    hasNewRange = true;
     if (known.size() > state.segments.count() * MAX_RANGES_PER_SEGMENT) {
       known = thinned();
     }

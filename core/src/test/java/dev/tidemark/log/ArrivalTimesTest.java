@@ -200,6 +200,17 @@ class ArrivalTimesTest {
   }
 
   @Test
+  void suchAClockIsNoticedBeforeTheNextCheckpoint() throws Exception {
+    fileClockBehindMs = 30 * DAY_MS;
+    log.files().useBackground(shard);
+    append(0, OLD_MS);
+    shard.runAll();
+    log = fixture.openAfterKill(0);
+
+    requireExpiryAt(7 * DAY_MS, 1);
+  }
+
+  @Test
   void aClockThatWasFarAheadKeepsNothingForLong() throws Exception {
     fixture.clock.jumpWallMs(1_000 * DAY_MS);
     append(0, OLD_MS);

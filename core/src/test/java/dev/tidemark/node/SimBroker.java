@@ -55,6 +55,7 @@ public final class SimBroker {
       Map<String, String> properties,
       HeapBudget heap,
       NodeControls controls) {
+    disk.useClock(clock::wallMs);
     this.folders = folders;
     this.properties = properties;
     this.disk = disk;

@@ -57,6 +57,7 @@ final class ReplicaNode implements BrokerRegistry, Checkpoints {
       LogConfig settings) {
     this.id = id;
     this.disk = new VirtualDisk(id);
+    disk.useClock(clock::wallMs);
     this.clock = clock;
     this.timers = timers;
     this.proposals = proposals;

@@ -18,6 +18,7 @@ record Epilogues(
   private static final int PERCENT_RETURNS = 20;
   private static final int PERCENT_CONDITIONAL = 15;
   private static final int PERCENT_REWINDS = 10;
+  private static final int PERCENT_BACKFILLS = 15;
   private static final int PERCENT_TIERING = 30;
 
   static boolean hasTiering(long seed) {
@@ -45,6 +46,9 @@ record Epilogues(
     }
     if (coverage.addIf(Feature.REWOUND_CLUSTER, randomness.chance(PERCENT_REWINDS))) {
       report("rewound cluster", new RewoundCluster(seed, lines).run());
+    }
+    if (coverage.addIf(Feature.BACKFILL, randomness.fork("backfill").chance(PERCENT_BACKFILLS))) {
+      report("backfill", new Backfill(seed, lines).run());
     }
     if (coverage.addIf(Feature.TIERING, hasTiering(seed))) {
       report("tiering", new TieredHistory(seed, lines).run());

@@ -39,6 +39,8 @@ public enum Feature {
   TOMBSTONES,
   /** A topic whose old segments are deleted by time or size. */
   RETENTION,
+  /** Records with old timestamps expire on time after moves and failovers. */
+  BACKFILL,
   COMPRESSION,
   /** A drawn topic is reassigned, loses records to DeleteRecords, and changes its configs. */
   ALTERED_TOPICS,

@@ -47,6 +47,7 @@ class ApplicationTimeIT {
   void recordsPastTheirRetentionAreDeleted(
       TidemarkCluster cluster, Producer<String, String> producer) throws Exception {
     cluster.createTopic("news", 1, 1, Map.of("retention.ms", "3600000"));
+    cluster.time().advance(Duration.ofDays(1)); // the producer's timestamps are a day old now
     producer.send(new ProducerRecord<>("news", "old soon")).get();
     cluster.time().advance(Duration.ofMinutes(30));
     assertThat(cluster.records("news", 0, 1)).hasSize(1);

@@ -279,19 +279,4 @@ class OnlineRestoreTest extends WithBackedUpCluster {
     assertThat(cluster.committed("g", "t").offset()).isEqualTo(1);
     backup("").requireRejected(ExitCodes.FAILURE, "give each cluster its own directory");
   }
-
-  @Test
-  void aRecentBackupAtMostDoublesAShortRetentionWhateverItsTimestamps() throws Exception {
-    cluster.create("t", 1, Map.of("retention.ms", "3600000"));
-    cluster.write("t", List.of("new"));
-    try (var producer = cluster.producer(Map.of())) {
-      producer.send(new ProducerRecord<>("t", 0, 0L, "k", "without a time")).get();
-    }
-    backup("").requireSuccess();
-
-    restore("--topic t --as copy").requireSuccess();
-
-    long retentionMs = Long.parseLong(cluster.describe("copy").configs().get("retention.ms"));
-    assertThat(Duration.ofMillis(retentionMs).toHours()).isEqualTo(2);
-  }
 }

@@ -1,5 +1,6 @@
 package dev.tidemark.server.dashboard;
 
+import dev.tidemark.log.common.LogConfig;
 import java.util.List;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.common.acl.AclOperation;
@@ -98,6 +99,10 @@ final class TopicChanges {
                           key.endsWith(".ms")
                               ? "older than " + TopicPages.age(Long.parseLong(after))
                               : "beyond " + after + " bytes per partition"));
+      case LogConfig.RETENTION_TIME ->
+          after.equals(LogConfig.BY_RECORD)
+              ? List.of("Records with old timestamps will be deleted, which cannot be undone.")
+              : List.of();
       case TopicConfig.CLEANUP_POLICY_CONFIG ->
           List.of("The new policy also deletes existing records, which cannot be undone.");
       case TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG,
