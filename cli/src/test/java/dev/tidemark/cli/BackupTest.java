@@ -3,7 +3,11 @@ package dev.tidemark.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.tidemark.log.manifest.Arrival;
+import dev.tidemark.log.manifest.LogEdit;
+import dev.tidemark.log.manifest.ManifestFile;
 import dev.tidemark.logdir.RestoredMarker;
+import dev.tidemark.server.fs.FileDirectory;
 import dev.tidemark.server.node.BrokerProcess;
 import java.io.IOException;
 import java.io.InputStream;
@@ -99,6 +103,24 @@ class BackupTest {
     } finally {
       broker.stop();
     }
+  }
+
+  @Test
+  void aRestoreForgetsWhenTheRecordsFirstArrived() throws Exception {
+    Path first = work.resolve("first");
+    Files.createDirectories(first);
+    run("restore", "--config", config(first), "--from", backup()).requireSuccess();
+    var partition = new FileDirectory(segment(first, "one", "two").getParent());
+    var longAgo = new LogEdit.SetArrivals(List.of(new Arrival(0, 2, 0, 1)));
+    ManifestFile.write(partition, longAgo.applyTo(ManifestFile.read(partition)));
+    Path second = work.resolve("second");
+    run("backup", "--config", config(first), "--to", second).requireSuccess();
+
+    run("restore", "--config", config(work), "--from", second).requireSuccess();
+
+    var restored = new FileDirectory(segment(work, "one", "two").getParent());
+    assertThat(ManifestFile.read(restored).arrivals()).isEmpty();
+    requireRecords();
   }
 
   @Test

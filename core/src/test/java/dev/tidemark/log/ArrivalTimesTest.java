@@ -131,6 +131,16 @@ class ArrivalTimesTest {
   }
 
   @Test
+  void theMirrorOfASourceThatGoesByTimestampsDoesSoTooAfterARestart() throws Exception {
+    var batch = fixture.replicated(0, 0, "v");
+    advanceTo(5 * DAY_MS);
+    log.appendReplicated(batch, ArrivalSource.TIMESTAMPS, false);
+    checkpointAndKill();
+
+    requireExpiryAt(7 * DAY_MS, 1);
+  }
+
+  @Test
   void recordsThatHaveJustArrivedAreNotAnnounced() throws Exception {
     append(0, OLD_MS);
     LogRead read = log.read(0, 1 << 20, true, 1);
