@@ -70,8 +70,8 @@ class BackfillTest {
     cluster.create(T, ALL, "retention.ms", "120000", "flush.messages", "1");
     backfill(cluster);
     backfill(cluster);
-    cluster.runForMs(60_000);
     ALL.forEach(id -> cluster.broker(id).kill());
+    cluster.runForMs(60_000);
     ALL.forEach(id -> cluster.broker(id).start());
 
     cluster.runForMs(55_000);

@@ -110,7 +110,7 @@ final class JournalTarget {
     pendingBytes = 0;
   }
 
-  /** The file's time tells when its records arrived, and the entries may be days old. */
+  /** The file's time tells when its records arrived, and the broker may have been down for days. */
   private void restoreFileTime() {
     try {
       partition.setLastModifiedMs(segment, foundModifiedMs);
