@@ -55,6 +55,11 @@ final class TwoBrokers {
 
   LogConfig followerSettings = LogConfig.defaults();
 
+  TwoBrokers() {
+    leaderDisk.useClock(clock::wallMs);
+    followerDisk.useClock(clock::wallMs);
+  }
+
   ReplicaContext context(int brokerId) {
     BrokerRegistry brokers =
         new BrokerRegistry() {
