@@ -204,7 +204,6 @@
         <configuration>
           <parameter>
             <includes><include>dev.tidemark.testkit</include></includes>
-            <excludes><exclude>dev.tidemark.testkit.Tidemark#apply()</exclude><exclude>dev.tidemark.testkit.Tidemark#schemaRegistry()</exclude></excludes>
           </parameter>
         </configuration>
       </plugin>

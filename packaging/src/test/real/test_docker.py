@@ -85,13 +85,9 @@ class DockerTest(unittest.TestCase):
     def test_compose_takes_over_the_volumes_of_the_last_release(self) -> None:
         self.addCleanup(sh, "docker compose down --volumes --timeout 1")
         self.addCleanup(sh, documented("start/packages.md", "Containers")[0])
-        old = f"CLUSTER_ID=q1Sh-9_ISia_zwGINzRvyQ docker compose -f {PREVIOUS}/deploy/compose.yaml"
         sh(f"""docker load -i {PREVIOUS}/jib-image.tar
-            for n in 1 2 3; do {old} run --rm -T node-$n format; done
-            {old} up -d
-            timeout 120 sh -c 'until docker compose exec -T node-1 tidemark broker list -b node-1:19092 | grep -c serves | grep -q 3; do sleep 1; done'""")
+            docker compose -f {PREVIOUS}/deploy/compose.yaml up -d --wait""")
         load = self.start_load()
-        # While all nodes stop, 0.3.0 may list no brokers, after which librdkafka never reconnects.
         load.finish()
 
         sh(documented("start/packages.md", "Compose")[0])

@@ -27,13 +27,13 @@ class ManualTest(ReleaseTest):
         load = self.start_load()
         self.step("install the last release", load)
 
-        self.upgrade("--reuse-values --set image.tag=0.3.0")
+        self.upgrade("--reuse-values --set image.tag=0.4.0")
         self.step("upgrade only the chart", load)
         self.upgrade("--reuse-values --set image.tag=")
         self.step("upgrade", load)
         self.sh(section("Going back")[0])
         self.await_settled()
-        self.assertIn("Tidemark 0.3.0", self.log(0))
+        self.assertIn("Tidemark 0.4.0", self.log(0))
         self.step("roll back", load)
 
         self.add_what_applications_need()

@@ -83,7 +83,7 @@ class LinksDocTest {
         .isSubsetOf(listed);
   }
 
-  private static List<String> anchors(Path page) throws IOException {
+  static List<String> anchors(Path page) throws IOException {
     return matches(HEADING, page).stream().map(heading -> anchor(heading.group(1))).toList();
   }
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The pages and headings that the messages, sample configs and service units of releases up to
- * 0.3.0 name. Their alert rules name none.
+ * 0.4.0 name.
  */
 class ReleasedPathsDocTest {
   private static final Path DOCS = Path.of("../docs");
@@ -66,6 +66,51 @@ class ReleasedPathsDocTest {
     } else {
       assertThat(link.group(2)).isEqualTo(LinksDocTest.anchor(subject));
       assertThat(target).contains("## " + subject + "\n");
+    }
+  }
+
+  /** Those of 0.4.0, which are still at their places. */
+  @ParameterizedTest
+  @CsvSource(
+      textBlock =
+          """
+          develop/http.md,
+          develop/scenarios.md,
+          develop/schemas.md,
+          develop/testing.md,
+          develop/transactions.md,
+          reference/configuration.md,
+          run/apply.md,
+          run/backup.md,
+          run/grow.md, growing-a-standalone-node
+          run/kubernetes.md,
+          run/links.md, a-lost-site
+          run/migrate.md, going-back
+          run/migrate.md, hanging-transactions
+          run/monitoring.md,
+          run/quorum-commit.md,
+          run/replace.md, replacing-a-disk
+          run/replace.md, when-a-voter-has-lost-its-disk
+          run/tiered-storage.md,
+          run/voters.md, changing-the-voters
+          secure/authentication.md,
+          secure/authorization.md, permissions
+          secure/proxy.md,
+          secure/quotas.md,
+          secure/security.md,
+          secure/tls.md,
+          start/install.md,
+          start/packages.md,
+          troubleshoot/lost-quorum.md,
+          troubleshoot/metadata.md, when-the-metadata-log-is-damaged
+          troubleshoot/partitions.md, when-a-leader-cannot-be-repaired
+          troubleshoot/partitions.md, when-a-replica-is-damaged
+          troubleshoot/partitions.md, when-replicas-differ
+          """)
+  void aReleasedPathExists(String page, String anchor) throws IOException {
+    assertThat(DOCS.resolve(page)).exists();
+    if (anchor != null) {
+      assertThat(LinksDocTest.anchors(DOCS.resolve(page))).contains(anchor);
     }
   }
 }

@@ -99,11 +99,7 @@ class RollbackIT {
     assertThat(nodes.get(0).log()).containsPattern("Replayed [1-9]\\d* bytes of the journal");
     jobs.assertOnlyNewJobsAreDelivered("on the last release");
     assertThat(describeMetadata()).isEqualTo(changed);
-
-    var onLastRelease =
-        CommandUnderTest.run(
-            InputStream.nullInputStream(), "backup", "--to=" + backups, "-b", cluster.bootstrap());
-    assertThat(onLastRelease.requireSuccess().err()).contains("has not recorded this backup");
+    assertThat(lastBackupMs()).isEqualTo(backupMs);
 
     roll(Installation.get(), Version.current(), 3);
     assertThat(lastBackupMs()).isEqualTo(backupMs);
@@ -134,7 +130,7 @@ class RollbackIT {
 
   private void endTheWayBack() throws Exception {
     CommandUnderTest upgrade = command("feature upgrade");
-    assertThat(upgrade.out()).contains("tidemark.version is at level 5");
+    assertThat(upgrade.out()).contains("tidemark.version is at level 6");
     assertThat(upgrade.err()).contains("ends the way back");
     for (ReturningNode node : nodes) {
       node.awaitUpgradedFormat();
@@ -146,7 +142,7 @@ class RollbackIT {
     first.tearLastWrite(FaultRun.TOPIC + "-0");
     first.install(Installation.get());
     restarts.rejoin(first.node());
-    jobs.assertOnlyNewJobsAreDelivered("at level 5");
+    jobs.assertOnlyNewJobsAreDelivered("at level 6");
     for (ReturningNode node : nodes) {
       node.requireNoComplaint();
     }
@@ -154,10 +150,7 @@ class RollbackIT {
 
   private List<String> describeMetadata() {
     cluster.awaitMetadata();
-    // The last release keeps the record of a backup, but hides the values of configs it lacks.
-    return QUERIES.stream()
-        .map(line -> command(line).out().replaceAll("(tidemark\\.backup\\.[a-z.]+)=\\S+", "$1"))
-        .toList();
+    return QUERIES.stream().map(line -> command(line).out()).toList();
   }
 
   private long lastBackupMs() throws Exception {

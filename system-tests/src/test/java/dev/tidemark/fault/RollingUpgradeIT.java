@@ -12,6 +12,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -64,18 +65,19 @@ class RollingUpgradeIT {
   }
 
   /** With a majority topic, and groups on a journaled topic that are used at each step. */
-  @Test
-  void from6d35ec63() throws Exception {
+  @ParameterizedTest
+  @EnumSource(names = {"THIRD", "FOURTH"})
+  void from6d35ec63And9f0d4014(PreviousRelease release) throws Exception {
     run(
         2,
-        PreviousRelease.THIRD,
+        release,
         "tidemark.data.shards=2\ntidemark.http.listener=127.0.0.1:0\nshare.coordinator.state.topic.num.partitions=3",
         (cluster, load) -> {
           load.startSessions(cluster, FaultRun.TOPIC);
           JobQueue jobs = new JobQueue(cluster);
           jobs.assertOnlyNewJobsAreDelivered("before");
           for (NodeUnderTest node : cluster.nodes()) {
-            upgrade(cluster, node, PreviousRelease.THIRD, load);
+            upgrade(cluster, node, release, load);
             jobs.assertOnlyNewJobsAreDelivered("after " + node.id());
           }
           assertThat(command(cluster, "feature upgrade").requireSuccess().out())

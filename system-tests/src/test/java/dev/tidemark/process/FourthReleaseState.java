@@ -111,15 +111,21 @@ record FourthReleaseState(String bootstrap, Path backup) {
 
   /**
    * After {@code feature upgrade}, the directory takes a generation of one instant, which shares
-   * its files with those of release 0.3.0. Both kinds are restored.
+   * its files with those of the release. Both are restored.
+   *
+   * @param hasCuts whether the release's generations are of one instant, too
    */
-  void assertContinuesWithACut() {
+  void assertContinuesWithACut(boolean hasCuts) {
     execute("backup", "--to", backup.toString(), "-b", bootstrap);
     CommandUnderTest verified = execute("backup", "--verify", backup.toString());
     assertThat(verified.out().lines()).filteredOn(line -> line.startsWith("Intact")).hasSize(4);
-    assertThat(verified.err())
-        .contains("generation 2 is not one instant, because release 0.3.0 wrote it")
-        .doesNotContain("generation 4 ");
+    if (hasCuts) {
+      assertThat(verified.err()).doesNotContain("not one instant");
+    } else {
+      assertThat(verified.err())
+          .contains("generation 2 is not one instant, because release 0.3.0 wrote it")
+          .doesNotContain("generation 4 ");
+    }
 
     restore("--topic=ledger", "--as=fourth");
     restore("--topic=ledger", "--as=second", "--generation=2");

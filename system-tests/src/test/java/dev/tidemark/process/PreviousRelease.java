@@ -12,7 +12,8 @@ public enum PreviousRelease {
   FIRST("57ce7a5", "0.1.0", "server"),
   SECOND("b2ce1a1", "0.1.0", "server"),
   THIRD("6d35ec63", "0.2.0", "distribution"),
-  FOURTH("9f0d4014", "0.3.0", "distribution");
+  FOURTH("9f0d4014", "0.3.0", "distribution"),
+  FIFTH("2c3532df", "0.4.0", "distribution");
 
   private static final Map<PreviousRelease, Installation> INSTALLED =
       new EnumMap<>(PreviousRelease.class);

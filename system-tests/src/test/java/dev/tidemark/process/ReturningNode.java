@@ -38,12 +38,12 @@ public final class ReturningNode {
           """
           ( \\d{20} (-\\d+)? \\. (log|index|timeindex|txnindex|snapshot|checkpoint|losttail)
           | meta\\.properties | partition\\.metadata | quorum-state | lost-tails
-          | \\.lock | \\.kafka_cleanshutdown | \\.tidemark-probe
+          | \\.lock | \\.kafka_cleanshutdown | \\.tidemark-probe | \\.restored
           | (leader-epoch|(cleaner|log-start|recovery-point|replication)-offset)-checkpoint
           | tidemark-(broker-epoch(\\.stopped)?|checkpoint|clean-end|committed-offset|controllers)
           | tidemark-(identity|incarnations|manifest|open-losses|owner|reserve|written-from)
           | tidemark-(journal\\.|journaled-|segment-|gap-|short-|sparse-|txnindex-)\\d+
-          | tidemark-(journaled-none|lineage|refetch|deleted\\..*)
+          | tidemark-(excluded|journaled-none|lineage|refetch|separate-cluster|deleted\\..*)
           ) (\\.(tmp|part|deleted|cleaned|swap))*
           """,
           Pattern.COMMENTS);
@@ -54,12 +54,6 @@ public final class ReturningNode {
           " ERROR | WARN .*(?i:damaged|corrupt|invalid|unknown|unsupported|version|ignor|rebuil"
               + "|cannot (be )?(read|replay|parse)|from (their|its) start|was copied|left alone"
               + "|unexpected end|files are missing)");
-
-  /** Release 0.3.0 may log this error while an active controller shuts down. */
-  private static final String CLOSED_LOG = "The metadata log is not open";
-
-  /** Release 0.3.0 logs this error if its periodic check meets an ordinary election. */
-  private static final String IN_ELECTION = "is offline: quorum commit needs the logs";
 
   private final NodeUnderTest node;
   private int runStart;
@@ -134,7 +128,7 @@ public final class ReturningNode {
 
   /** Requires that the stopped node has only files that the last release can open. */
   public void requireKnownFiles() throws IOException {
-    assertThat(formatVersion(node.dataDir())).isEqualTo(LogDirIdentity.FORMAT);
+    assertThat(formatVersion(node.dataDir())).isLessThan(LogDirIdentity.CURRENT_FORMAT);
     assertThat(files())
         .as("files of node %d that the last release does not know", node.id())
         .filteredOn(file -> !KNOWN_FILE.matcher(file.getFileName().toString()).matches())
@@ -143,13 +137,9 @@ public final class ReturningNode {
 
   /** Requires that the node has found fault with nothing since {@link #install}. */
   public void requireNoComplaint() throws IOException {
-    boolean isLastRelease =
-        log().contains("Tidemark " + PreviousRelease.last().version() + " starts");
     assertThat(log().lines())
         .as("complaints of node %d", node.id())
         .filteredOn(line -> COMPLAINT.matcher(line).find())
-        .filteredOn(line -> !(isLastRelease && line.contains(CLOSED_LOG)))
-        .filteredOn(line -> !(isLastRelease && line.contains(IN_ELECTION)))
         .filteredOn(line -> !interrupted.explain(line))
         .isEmpty();
     assertThat(new FileDirectory(node.dataDir()).list())
@@ -161,7 +151,7 @@ public final class ReturningNode {
   public void awaitUpgradedFormat() throws Exception {
     Await.until(
         "the new format version on node " + node.id(),
-        () -> formatVersion(node.dataDir()) == LogDirIdentity.UPGRADED_FORMAT);
+        () -> formatVersion(node.dataDir()) == LogDirIdentity.CURRENT_FORMAT);
   }
 
   /** Starts the last release on the stopped node, which must exit and change no file. */

@@ -70,11 +70,8 @@ class RollbackOfOtherNodesIT {
     assertThat(ThirdReleaseState.read(network.clients(1), "copy", 2)).containsExactly("old", "new");
   }
 
-  /** The last release keeps the record of a backup, but hides the values of configs it lacks. */
   private List<String> contents() throws Exception {
-    return ClusterContents.read(network.clients(1), admin).stream()
-        .map(line -> line.replaceAll("(tidemark\\.backup\\.[a-z.]+) \\S+", "$1"))
-        .toList();
+    return ClusterContents.read(network.clients(1), admin);
   }
 
   @Test
@@ -107,7 +104,7 @@ class RollbackOfOtherNodesIT {
       start(node, last);
     }
     assertThat(CommandUnderTest.against(network.clients(1), "", "feature upgrade").err())
-        .contains("cannot be set to level 5");
+        .contains("cannot be set to level 6");
     for (ReturningNode node : nodes) {
       node.node().stop();
       start(node, current);
@@ -124,7 +121,7 @@ class RollbackOfOtherNodesIT {
     ClusterContents.awaitInSync(admin);
     command("", "verify");
 
-    var lowered = new FeatureUpdate((short) 4, FeatureUpdate.UpgradeType.SAFE_DOWNGRADE);
+    var lowered = new FeatureUpdate((short) 5, FeatureUpdate.UpgradeType.SAFE_DOWNGRADE);
     admin
         .updateFeatures(Map.of("tidemark.version", lowered), new UpdateFeaturesOptions())
         .all()

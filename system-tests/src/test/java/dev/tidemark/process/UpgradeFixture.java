@@ -1,6 +1,8 @@
 package dev.tidemark.process;
 
+import dev.tidemark.env.ObjectStore;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +27,9 @@ enum UpgradeFixture {
   THIRD_THREE_NODES_STOPPED(PreviousRelease.THIRD, 3, false),
   THIRD_THREE_NODES_KILLED(PreviousRelease.THIRD, 3, true),
   FOURTH_THREE_NODES_STOPPED(PreviousRelease.FOURTH, 3, false),
-  FOURTH_THREE_NODES_KILLED(PreviousRelease.FOURTH, 3, true);
+  FOURTH_THREE_NODES_KILLED(PreviousRelease.FOURTH, 3, true),
+  FIFTH_THREE_NODES_STOPPED(PreviousRelease.FIFTH, 3, false),
+  FIFTH_THREE_NODES_KILLED(PreviousRelease.FIFTH, 3, true);
 
   /** The ports in the stored metadata: three for brokers, then three for controllers. */
   static final List<Integer> PORTS = List.of(19_191, 19_192, 19_193, 19_291, 19_292, 19_293);
@@ -43,6 +47,9 @@ offsets.topic.num.partitions=2
 
   /** The directory of the cluster's online backup. */
   static final String BACKUP = "backup";
+
+  /** The directory with a file for each object of the cluster in its bucket. */
+  private static final String BUCKET = "bucket";
 
   private static final String CONTENTS = "contents.txt";
 
@@ -69,6 +76,11 @@ offsets.topic.num.partitions=2
   /** Whether the fixture includes {@link FourthReleaseState}. */
   boolean hasFourthReleaseState() {
     return release.compareTo(PreviousRelease.FOURTH) >= 0;
+  }
+
+  /** Whether the fixture includes {@link FifthReleaseState}. */
+  boolean hasFifthReleaseState() {
+    return release.compareTo(PreviousRelease.FIFTH) >= 0;
   }
 
   /** Whether its cluster has been through {@code quorum recover}. */
@@ -107,6 +119,7 @@ offsets.topic.num.partitions=2
       List<NodeUnderTest> stopped,
       @Nullable NodeUnderTest source,
       Path backup,
+      @Nullable ObjectStore bucket,
       List<String> contents)
       throws IOException {
     Files.createDirectories(file().getParent());
@@ -121,6 +134,33 @@ offsets.topic.num.partitions=2
       }
       if (hasFourthReleaseState()) {
         copy(backup, zip.getPath(BACKUP));
+      }
+      if (bucket != null) {
+        download(bucket, zip.getPath(BUCKET));
+      }
+    }
+  }
+
+  private static void download(ObjectStore bucket, Path to) throws IOException {
+    List<ObjectStore.Entry> objects = new ArrayList<>();
+    bucket.list("", objects::add);
+    for (ObjectStore.Entry object : objects) {
+      Path file = to.resolve(object.key());
+      Files.createDirectories(file.getParent());
+      try (InputStream content = bucket.get(object.key(), 0, object.bytes())) {
+        Files.copy(content, file);
+      }
+    }
+  }
+
+  /** Puts the objects that the release has uploaded into a bucket. */
+  void upload(ObjectStore bucket) throws IOException {
+    try (var zip = FileSystems.newFileSystem(file());
+        Stream<Path> entries = Files.walk(zip.getPath(BUCKET))) {
+      for (Path file : entries.filter(Files::isRegularFile).toList()) {
+        bucket.put(
+            zip.getPath(BUCKET).relativize(file).toString(),
+            ObjectStore.Content.of(Files.readAllBytes(file)));
       }
     }
   }

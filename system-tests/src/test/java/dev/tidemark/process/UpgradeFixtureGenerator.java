@@ -1,6 +1,10 @@
 package dev.tidemark.process;
 
+import dev.tidemark.env.ObjectStore;
+import dev.tidemark.server.s3.SeaweedFs;
 import dev.tidemark.testing.Await;
+import dev.tidemark.testing.FreePorts;
+import dev.tidemark.testing.Ran;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +27,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -47,9 +52,14 @@ metadata.log.max.record.bytes.between.snapshots=1500
   private Admin admin;
   private @Nullable NodeUnderTest source;
   private Path linkFiles;
+  private @Nullable SeaweedFs store;
+  private String registry;
 
   @AfterEach
-  void killSource() throws Exception {
+  void killSourceAndStore() throws Exception {
+    if (store != null) {
+      store.close();
+    }
     if (source != null) {
       source.kill();
     }
@@ -79,6 +89,14 @@ metadata.log.max.record.bytes.between.snapshots=1500
     generate(fixture);
   }
 
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "FIFTH_.*")
+  void from2c3532df(UpgradeFixture fixture, @TempDir Path storeDir) throws Exception {
+    store = SeaweedFs.start(storeDir);
+    registry = "127.0.0.1:" + FreePorts.take(1).getFirst();
+    generate(fixture);
+  }
+
   private void generate(UpgradeFixture fixture) throws Exception {
     release = fixture.release.install();
     linkFiles = release.newDirectory("links");
@@ -88,12 +106,18 @@ metadata.log.max.record.bytes.between.snapshots=1500
       generateStandalone(fixture, network);
       return;
     }
-    String config = fixture.config(linkFiles) + CONFIG;
+    String config =
+        fixture.config(linkFiles)
+            + CONFIG
+            + (store == null ? "" : FifthReleaseState.config(store, release.newDirectory("keys")));
     try (NodeCluster cluster =
         fixture.hasFourthReleaseState()
             ? FourthReleaseState.form(release, network, config, fixture.hasRecoveredQuorum())
             : NodeCluster.start(fixture.nodes, network, config, release)) {
       LostTailIT.loseATail(cluster);
+      if (fixture.hasFifthReleaseState()) {
+        cluster.node(1).configure("\ntidemark.schemas.listener=" + registry + "\n");
+      }
       cluster.node(1).start();
       cluster.node(1).awaitReady();
       cluster.awaitInSync(LostTailIT.TOPIC);
@@ -130,6 +154,13 @@ metadata.log.max.record.bytes.between.snapshots=1500
         ThirdReleaseState.writeLinkFile(linkFiles, source.bootstrap());
         new ThirdReleaseState(bootstrap, source.bootstrap()).write(release, admin, logDirs);
       }
+      if (fixture.hasFifthReleaseState()) {
+        if (fixture.hasRecoveredQuorum()) {
+          Ran.of(release.command(Map.of(), "remote", "claim", "-b", bootstrap), "")
+              .requireSuccess();
+        }
+        new FifthReleaseState(bootstrap, registry).write(admin);
+      }
       if (fixture.hasFourthReleaseState()) {
         fourth.write(release);
       }
@@ -163,7 +194,9 @@ metadata.log.max.record.bytes.between.snapshots=1500
     if (source != null) {
       source.stop();
     }
-    fixture.write(nodes, source, fourth.backup(), contents);
+    try (ObjectStore bucket = store == null ? null : store.open(FifthReleaseState.PREFIX)) {
+      fixture.write(nodes, source, fourth.backup(), bucket, contents);
+    }
   }
 
   private void fillTopics(short replicas) throws Exception {

@@ -3,10 +3,12 @@ package dev.tidemark.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.env.Dialer;
+import dev.tidemark.env.ObjectStore;
 import dev.tidemark.env.Shard;
 import dev.tidemark.server.Embedding;
 import dev.tidemark.server.node.BrokerProcess;
 import dev.tidemark.server.node.FormatOptions;
+import dev.tidemark.server.s3.SeaweedFs;
 import dev.tidemark.testing.Await;
 import dev.tidemark.testing.FreePorts;
 import java.io.IOException;
@@ -33,9 +35,9 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -48,12 +50,17 @@ class UpgradeFixturesTest {
   @TempDir Path root;
   private final List<BrokerProcess> nodes = new CopyOnWriteArrayList<>();
   private List<Integer> ports;
+  private @Nullable SeaweedFs store;
+  private String bucketConfig = "";
 
   @AfterEach
   void killNodes() throws Exception {
     nodes.forEach(BrokerProcess::crash);
     for (BrokerProcess node : nodes) {
       node.kill();
+    }
+    if (store != null) {
+      store.close();
     }
   }
 
@@ -64,7 +71,7 @@ class UpgradeFixturesTest {
     List<String> kinds = expected.stream().map(line -> line.split(" ", 2)[0]).toList();
     assertThat(kinds).contains("record", "commit", "config");
     assertThat(kinds.contains("lost-record")).isEqualTo(fixture.nodes > 1);
-    ports = FreePorts.take(UpgradeFixture.PORTS.size() + 2);
+    ports = FreePorts.take(UpgradeFixture.PORTS.size() + 3);
     List<Path> logDirs =
         IntStream.rangeClosed(1, fixture.nodes)
             .mapToObj(id -> UpgradeFixture.logDirectory(root, id))
@@ -77,6 +84,9 @@ class UpgradeFixturesTest {
     }
     if (fixture.hasFourthReleaseState()) {
       logDirs.forEach(dir -> FourthReleaseState.checkFiles(dir, fixture.hasRecoveredQuorum()));
+    }
+    if (fixture.hasFifthReleaseState()) {
+      startStore(fixture);
     }
     startAll(fixture);
 
@@ -100,10 +110,17 @@ class UpgradeFixturesTest {
             .assertInEffect(admin);
       }
     }
-    assertOnlyFeatureUpgradeRaisesTheFormat(bootstrap, logDirs);
+    if (fixture.hasFifthReleaseState()) {
+      var fifth = new FifthReleaseState(bootstrap, registryAddress());
+      try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
+        fifth.assertTieringContinues(admin);
+      }
+      fifth.assertSchemasContinue();
+    }
+    assertOnlyFeatureUpgradeRaisesTheFormat(fixture, bootstrap, logDirs);
     if (fixture.hasFourthReleaseState()) {
       new FourthReleaseState(bootstrap, root.resolve(UpgradeFixture.BACKUP))
-          .assertContinuesWithACut();
+          .assertContinuesWithACut(fixture.hasFifthReleaseState());
     }
     for (Path logDir : logDirs) {
       // Files.walk would fail on a temporary file that the running broker renames.
@@ -115,31 +132,33 @@ class UpgradeFixturesTest {
     }
   }
 
-  private static void assertOnlyFeatureUpgradeRaisesTheFormat(String bootstrap, List<Path> logDirs)
-      throws Exception {
+  private static void assertOnlyFeatureUpgradeRaisesTheFormat(
+      UpgradeFixture fixture, String bootstrap, List<Path> logDirs) throws Exception {
     for (Path logDir : logDirs) {
-      assertThat(ReturningNode.formatVersion(logDir)).isEqualTo(3);
+      assertThat(ReturningNode.formatVersion(logDir))
+          .isEqualTo(fixture.hasFifthReleaseState() ? 4 : 3);
     }
     FourthReleaseState.execute("feature", "upgrade", "-b", bootstrap);
     for (Path logDir : logDirs) {
-      Await.until("format version 4", () -> ReturningNode.formatVersion(logDir) == 4);
+      Await.until("format version 5", () -> ReturningNode.formatVersion(logDir) == 5);
     }
   }
 
-  @Test
-  void anOnlineBackupVerifiesAndRestoresIntoANewCluster() throws Exception {
-    UpgradeFixture fixture = UpgradeFixture.FOURTH_THREE_NODES_STOPPED;
+  @ParameterizedTest
+  @EnumSource(names = {"FOURTH_THREE_NODES_STOPPED", "FIFTH_THREE_NODES_STOPPED"})
+  void anOnlineBackupVerifiesAndRestoresIntoANewCluster(UpgradeFixture fixture) throws Exception {
     List<String> expected = restorable(fixture.unpack(root));
     Path backup = root.resolve(UpgradeFixture.BACKUP);
     assertThat(FourthReleaseState.execute("backup", "--verify", backup.toString()).out())
         .contains("Intact: generation 1 ", "Intact: generation 2 ");
 
-    ports = FreePorts.take(UpgradeFixture.PORTS.size());
+    ports = FreePorts.take(UpgradeFixture.PORTS.size() + 3);
     String bootstrap = network().clients(1);
     Map<String, String> config = parse(fixture.config(root));
     config.put("node.id", "1");
     config.put("log.dirs", root.resolve("new").toString());
     config.put("listeners", "PLAINTEXT://" + bootstrap);
+    config.put("tidemark.schemas.listener", registryAddress());
     nodes.add(BrokerProcess.start(config, FormatOptions.DEFAULTS, new AnotherMachine()));
     new FourthReleaseState(bootstrap, backup).restore();
 
@@ -149,17 +168,20 @@ class UpgradeFixturesTest {
     }
     assertThat(expected.stream().map(line -> line.split(" ", 2)[0]))
         .contains("record", "commit", "config", "acl", "quota", "read-committed");
+    if (fixture.hasFifthReleaseState()) {
+      new FifthReleaseState(bootstrap, registryAddress()).assertSchemasContinue();
+    }
   }
 
-  /** The facts that a restore keeps, which excludes links and the records' leader epochs. */
+  /** The facts that a restore keeps, which excludes links, aborted records and leader epochs. */
   private static List<String> restorable(List<String> contents) {
     Pattern kept =
         Pattern.compile(
             "(record|config TOPIC) (events|compacted|promoted|restored) .*"
-                + "|(offsets events|commit|acl|quota|read-committed).*");
+                + "|(record tiered|offsets events|commit|acl|quota|read-committed).*");
     return contents.stream()
         .filter(kept.asMatchPredicate())
-        .filter(line -> !line.contains(" tidemark.link"))
+        .filter(line -> !line.contains(" tidemark.link") && !line.endsWith(" aborted"))
         .map(line -> line.replaceFirst("^(record \\S+ \\d+ \\d+) \\d+", "$1"))
         .toList();
   }
@@ -204,6 +226,18 @@ class UpgradeFixturesTest {
     return "127.0.0.1:" + ports.get(UpgradeFixture.PORTS.size() + 1);
   }
 
+  private String registryAddress() {
+    return "127.0.0.1:" + ports.get(UpgradeFixture.PORTS.size() + 2);
+  }
+
+  private void startStore(UpgradeFixture fixture) throws Exception {
+    store = SeaweedFs.start(root.resolve("store"));
+    try (ObjectStore bucket = store.open(FifthReleaseState.PREFIX)) {
+      fixture.upload(bucket);
+    }
+    bucketConfig = FifthReleaseState.config(store, root);
+  }
+
   private void startSource() throws Exception {
     Map<String, String> config = parse(UpgradeFixture.CONFIG);
     config.put("node.id", "1");
@@ -216,7 +250,9 @@ class UpgradeFixturesTest {
   private static void assertWritesContinue(String bootstrap, List<String> expected)
       throws Exception {
     Pattern offsets =
-        Pattern.compile("offsets (?!" + ThirdReleaseState.MIRROR + ")(.+)-(\\d+) \\d+ (\\d+)");
+        Pattern.compile(
+            "offsets (?!%s|%s)(.+)-(\\d+) \\d+ (\\d+)"
+                .formatted(ThirdReleaseState.MIRROR, FifthReleaseState.SCHEMAS));
     try (var producer =
         new KafkaProducer<>(
             Map.of("bootstrap.servers", bootstrap),
@@ -277,7 +313,7 @@ class UpgradeFixturesTest {
   }
 
   private Map<String, String> config(UpgradeFixture fixture, int id) {
-    Map<String, String> config = parse(fixture.config(root));
+    Map<String, String> config = parse(fixture.config(root) + bucketConfig);
     DirectNetwork actual = network();
     String clients = "PLAINTEXT://" + actual.clients(id);
     if (fixture.hasSecondReleaseState() && id == 1) {
@@ -286,6 +322,9 @@ class UpgradeFixturesTest {
           "listener.security.protocol.map",
           "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT");
       config.put("sasl.enabled.mechanisms", SecondReleaseState.MECHANISM.mechanismName());
+    }
+    if (fixture.hasFifthReleaseState() && id == 1) {
+      config.put("tidemark.schemas.listener", registryAddress());
     }
     config.put("node.id", "" + id);
     config.put("tidemark.replica.compare.interval.ms", "200");
