@@ -37,7 +37,9 @@ public final class JournalFiles {
   /** The logs of this directory that need the journal of the one they were moved from. */
   private final Map<LogId, JournalFiles> movedFrom = new ConcurrentHashMap<>();
 
-  private final Map<LogId, Long> syncedByReplay = new ConcurrentHashMap<>();
+  /** By the name of the partition directory. */
+  private final Map<String, Long> syncedByReplay = new ConcurrentHashMap<>();
+
   private List<JournalWriter> writers = List.of();
 
   /** Whether the files of an earlier process could not be removed yet. */
@@ -97,7 +99,7 @@ public final class JournalFiles {
             }
           }
         });
-    syncedByReplay.putAll(outcome.syncedEndOffsets());
+    outcome.syncedEndOffsets().forEach((id, end) -> syncedByReplay.put(id.dirName(), end));
     hasOldFiles = !unrestored.isEmpty() || !tryToRemove();
   }
 
@@ -136,7 +138,12 @@ public final class JournalFiles {
 
   /** The offset up to which the replay at startup has synced a log, or 0. Returns it only once. */
   long takeSyncedEndOffset(LogId id) {
-    return requireNonNullElse(syncedByReplay.remove(id), 0L);
+    return requireNonNullElse(syncedByReplay.remove(id.dirName()), 0L);
+  }
+
+  /** What the replay has synced says nothing about a directory that replaces this one. */
+  void onRenamed(String partitionDir) {
+    syncedByReplay.remove(partitionDir);
   }
 
   /** Restores a closed log before it is reopened after a failure. Runs in any queue. */

@@ -615,6 +615,7 @@ public final class LogDirectory {
       PartitionDirectoryNames.saveTopic(directory.directory(name), plainName, renamed);
     }
     directory.rename(name, renamed);
+    journal.onRenamed(name);
     partitionDirs.remove(name);
     return renamed;
   }

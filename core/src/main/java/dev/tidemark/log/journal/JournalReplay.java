@@ -304,6 +304,11 @@ public final class JournalReplay {
     if (!syncTogether()) {
       forEachTarget(JournalTarget::sync);
     }
+    forEachPartition((id, log, partition) -> {
+      if (!log.open.isEmpty()) { // the mark shows whose directory it is
+        PartitionFiles.restoreTopicId(id, partition);
+      }
+    });
     if (checksForLostMarks) {
       forEachPartition(JournalReplay::checkForLostMark);
     }

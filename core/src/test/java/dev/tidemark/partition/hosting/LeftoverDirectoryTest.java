@@ -61,7 +61,7 @@ class LeftoverDirectoryTest {
   /** The directory could as well be that of a topic which was re-created during the outage. */
   @Test
   void recordsWithoutATopicIdAreNotAdoptedAfterAPowerLoss() throws Exception {
-    SimBroker broker = afterLosingTheTopicId(0);
+    SimBroker broker = afterLosingTheTopicId(0, SimClient.UNSYNCED);
 
     assertThat(new SimClient(broker, clock).latest(TOPIC)).isZero();
     assertThat(disk.root().directory("a").list()).anyMatch(name -> name.endsWith("-stray"));
@@ -69,15 +69,22 @@ class LeftoverDirectoryTest {
 
   @Test
   void theCheckpointIdentifiesADirectoryWithoutATopicId() throws Exception {
-    SimBroker broker = afterLosingTheTopicId(120_000);
+    SimBroker broker = afterLosingTheTopicId(120_000, SimClient.UNSYNCED);
 
     assertThat(new SimClient(broker, clock).latest(TOPIC)).isEqualTo(3);
   }
 
-  private SimBroker afterLosingTheTopicId(long ageMs) throws Exception {
+  @Test
+  void theJournalIdentifiesADirectoryWithoutATopicId() throws Exception {
+    SimBroker broker = afterLosingTheTopicId(0, "1");
+
+    assertThat(new SimClient(broker, clock).latest(TOPIC)).isEqualTo(3);
+  }
+
+  private SimBroker afterLosingTheTopicId(long ageMs, String flushMessages) throws Exception {
     SimBroker broker = SimBroker.formatted(disk, clock, List.of("a"));
     SimClient client = new SimClient(broker, clock);
-    assertThat(client.create(TOPIC)).isEqualTo(Errors.NONE);
+    assertThat(client.create(TOPIC, "flush.messages", flushMessages)).isEqualTo(Errors.NONE);
     assertThat(client.produce(TOPIC, 3)).isEqualTo(Errors.NONE);
     broker.advanceMs(ageMs);
     disk.root()
