@@ -12,7 +12,7 @@ controllers: 3
 # If empty, the pods form the cluster themselves. Otherwise the output of 'tidemark random-uuid', which never changes.
 clusterId: ""
 
-# false: empty volumes never start a new cluster, and only join a running one.
+# Empty volumes start a new cluster only within an hour of the installation. false: never; they only join a running one.
 # An installation with a clusterId must set it: to true only while a new cluster starts for the first time.
 bootstrap: null
 

@@ -3,6 +3,7 @@
 import os
 import re
 import subprocess
+import time
 import unittest
 from typing import Any
 
@@ -214,6 +215,17 @@ class ChartTest(unittest.TestCase):
         files = render(clusterId="", bootstrap=False)["ConfigMap"]["data"]
         self.assertIn("tidemark.join=", files["a-tidemark-0.properties"])
         self.assertNotIn("tidemark.form=", files["a-tidemark-0.properties"])
+
+    def test_only_an_installation_allows_a_new_cluster_and_only_for_an_hour(
+        self,
+    ) -> None:
+        for values in ({}, {"clusterId": "", "bootstrap": None}, {"trial": True}):
+            deadline = int(render(**values)["ConfigMap"]["data"]["new-until"])
+            self.assertAlmostEqual(deadline, time.time() + 3600, delta=60)
+            upgrade = helm("template", "--is-upgrade", "a", **values)
+            self.assertEqual(upgrade.returncode, 0, upgrade.stderr)
+            self.assertNotIn("\n  new-until:", upgrade.stdout)
+        self.assertNotIn("new-until", render(bootstrap=False)["ConfigMap"]["data"])
 
     def test_clients_outside_get_what_protects_those_inside(self) -> None:
         release = render(

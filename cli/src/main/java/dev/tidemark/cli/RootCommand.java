@@ -21,6 +21,7 @@ import dev.tidemark.cli.link.LinkCommand;
 import dev.tidemark.cli.losttail.LostTailCommand;
 import dev.tidemark.cli.move.BalanceCommand;
 import dev.tidemark.cli.move.HealingCommand;
+import dev.tidemark.cli.node.AllowNewClusterCommand;
 import dev.tidemark.cli.node.FormatCommand;
 import dev.tidemark.cli.node.NodeLabelCommand;
 import dev.tidemark.cli.node.RandomUuidCommand;
@@ -55,6 +56,7 @@ final class RootCommand implements Runnable {
           DevCommand.class,
           ServerCommand.class,
           FormatCommand.class,
+          AllowNewClusterCommand.class,
           BackupCommand.class,
           RestoreCommand.class,
           TopicCommand.class,

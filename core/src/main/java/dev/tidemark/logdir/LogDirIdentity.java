@@ -60,7 +60,9 @@ public record LogDirIdentity(
           ".lock",
           FILE + ".tmp",
           JOINING_FILE,
-          JOINING_FILE + ".tmp");
+          JOINING_FILE + ".tmp",
+          NewClusterPermit.FILE,
+          NewClusterPermit.FILE + ".tmp");
 
   /**
    * Returns empty if the directory is not formatted. Throws {@link LogDirRejectedException} if the

@@ -93,6 +93,7 @@ public final class LogDirectories {
     BootstrapRecords.write(dirs.get(0), records, clock.wallMs());
     writeMetadata(dirs.get(0), nodeId, identities.get(0).directoryId(), voters, clock);
     requireMetadataLog(dirs, canFetch);
+    NewClusterPermit.useUp(dirs.get(0));
     return identities;
   }
 
@@ -210,7 +211,8 @@ public final class LogDirectories {
         return "; but if it had data, its disk is not mounted: mount it instead";
       }
     }
-    return "; for a controller of an existing cluster, " + QuorumBootstrap.SEE_RUNBOOK;
+    return "; but if it had data, mount its disk instead; for a controller of an existing cluster, "
+        + QuorumBootstrap.SEE_RUNBOOK;
   }
 
   /**

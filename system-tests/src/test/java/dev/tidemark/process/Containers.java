@@ -111,6 +111,10 @@ final class Containers implements AutoCloseable {
     return Ran.of(command(service, "format", options), "");
   }
 
+  void allowNewCluster(String service, String... options) throws Exception {
+    Ran.of(command(service, "allow-new-cluster", options), "").requireSuccess();
+  }
+
   void formatAll(String... options) throws Exception {
     for (String service : services.keySet()) {
       format(service, options).requireSuccess();

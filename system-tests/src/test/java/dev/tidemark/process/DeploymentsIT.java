@@ -160,6 +160,9 @@ class DeploymentsIT {
       remedy.group(4),
       remedy.group(5).replaceAll("HOST(\\d):9093", "kafka-$1:{kafka-$1:9093}")
     };
+    assertThat(rejected.err()).contains("run 'tidemark allow-new-cluster' on HOST1");
+    containers.allowNewCluster(
+        "kafka-1", options[0], options[1], "--override", "tidemark.form=" + options[3]);
     containers.up(options);
     assertThat(storedVoters("kafka-1")).containsOnly("kafka-1", "kafka-2", "kafka-3");
 
@@ -183,6 +186,7 @@ class DeploymentsIT {
     containers.set(
         "broker",
         shared + BROKER + "KAFKA_PROCESS_ROLES=broker\nKAFKA_TIDEMARK_JOIN=" + controllers);
+    containers.allowNewCluster("one");
     containers.up();
     assertThat(storedVoters("broker")).doesNotContainAnyElementsOf(voters);
     voters.forEach(voter -> containers.set(voter, "KAFKA_ADVERTISED_LISTENERS="));
@@ -248,6 +252,7 @@ class DeploymentsIT {
       containers.set(host, "KAFKA_ADVERTISED_LISTENERS=" + remedy.group(2));
     }
     containers.down();
+    containers.allowNewCluster("host1");
 
     containers.up();
 

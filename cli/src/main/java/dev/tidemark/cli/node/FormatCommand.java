@@ -10,6 +10,7 @@ import dev.tidemark.server.join.NodeJoin;
 import dev.tidemark.server.node.BrokerProcess;
 import dev.tidemark.server.node.FormatOptions;
 import dev.tidemark.server.node.FormatResult;
+import dev.tidemark.server.node.NodeCheck;
 import dev.tidemark.server.node.NodeConfigs;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -40,6 +41,12 @@ public final class FormatCommand implements Callable<Integer> {
       description =
           "An initial user of a new cluster, the same on each controller: 'SCRAM-SHA-256=[name=NAME,password=PASSWORD]'. Repeatable.")
   List<String> scram = new ArrayList<>();
+
+  @Option(
+      names = "--if-allowed",
+      description =
+          "For scripts that run before every start: leaves a formatted node alone, and starts a new cluster only after 'tidemark allow-new-cluster'.")
+  boolean ifAllowed;
 
   @ArgGroup InitialControllers first = new InitialControllers();
 
@@ -80,12 +87,24 @@ public final class FormatCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandException {
-    NodeConfigs configs = ServerRun.configs(options.toServerOptions());
+    NodeConfigs configs = ServerRun.configsWithLogDirs(options.toServerOptions());
     try {
-      if (NodeJoin.isPending(BrokerConfig.parse(configs.values()))) {
+      BrokerConfig config = BrokerConfig.parse(configs.values());
+      if (NodeJoin.isPending(config)) {
         System.out.println(
             "Nothing was formatted: with tidemark.form or tidemark.join, 'tidemark server' does that itself.");
         return ExitCodes.OK;
+      }
+      if (ifAllowed && !NodeCheck.mayFormCluster(config)) {
+        if (NodeCheck.isFormatted(config)) {
+          System.out.println("Nothing was formatted: this node already belongs to a cluster.");
+          return ExitCodes.OK;
+        }
+        if (first.options(clusterId).makesInitialVoter(config.cluster())) {
+          throw CommandException.failed(
+              "%s is not formatted, and may be the mount point of a missing disk, so nothing was formatted; mount the disk or correct log.dirs. For a new node, run 'tidemark format' once by hand"
+                  .formatted(config.logDirs().getFirst()));
+        }
       }
       FormatResult formatted =
           BrokerProcess.format(

@@ -23,7 +23,7 @@ final class ServerCheck {
       throws CommandException, InterruptedException {
     NodeConfigs configs;
     try {
-      configs = ServerRun.configs(options);
+      configs = ServerRun.configsWithLogDirs(options);
     } catch (CommandException e) {
       throw e.getCause() instanceof InvalidConfigException invalid && invalid.getCause() == null
           ? CommandException.permanent(FailureText.of(e))
@@ -45,6 +45,13 @@ final class ServerCheck {
       throw CommandException.failed(
           "%s is not formatted; correct log.dirs, mount its disk, or run 'tidemark format' for a new node"
               .formatted(config.logDirs().get(0)));
+    }
+    if (!config.cluster().join().founders().isEmpty() && !NodeCheck.isFormatted(config)) {
+      System.out.printf(
+          NodeCheck.mayFormCluster(config)
+              ? "%s is empty, and allows a new cluster.%n"
+              : "%s is empty, so this node will join the cluster of tidemark.form. If its disk is missing, mount it. A new cluster needs 'tidemark allow-new-cluster' on the first listed node.%n",
+          config.logDirs().getFirst());
     }
     System.out.println("The configs are valid.");
     return ExitCodes.OK;

@@ -20,7 +20,7 @@ public final class ServerCommand implements Callable<Integer> {
       names = "--form",
       paramLabel = "ADDRESSES",
       description =
-          "Forms a cluster of these controllers, HOST:PORT,..., or joins it if it exists. Give each the same list. Sets tidemark.form.")
+          "Forms a cluster of these controllers, HOST:PORT,..., or joins it if it exists. Give each the same list. A new cluster needs 'tidemark allow-new-cluster' on the first. Sets tidemark.form.")
   @Nullable String form;
 
   @Option(

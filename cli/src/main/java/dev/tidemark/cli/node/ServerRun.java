@@ -29,7 +29,7 @@ public final class ServerRun {
   static int run(ServerOptions options, List<String> scram) throws CommandException {
     ServerLogging.server();
     Logger log = LoggerFactory.getLogger("dev.tidemark.cli.ServerRun");
-    NodeConfigs configs = configs(options);
+    NodeConfigs configs = configsWithLogDirs(options);
     configs.warnings().forEach(log::warn);
     BrokerRun broker;
     try {
@@ -63,6 +63,17 @@ public final class ServerRun {
     } catch (InterruptedException e) {
       throw CommandException.failed("the node was stopped before it had joined", e);
     }
+  }
+
+  /** Like {@link #configs}, for a command that stores data. */
+  static NodeConfigs configsWithLogDirs(ServerOptions options) throws CommandException {
+    NodeConfigs configs = configs(options);
+    try {
+      configs.requireLogDirs();
+    } catch (InvalidConfigException e) {
+      throw CommandException.failed(FailureText.of(e), e);
+    }
+    return configs;
   }
 
   /**

@@ -36,6 +36,7 @@ class FormedClusterTest {
       }
       assertThat(nodes.runOn(1, "format --config FILE").requireSuccess().out())
           .contains("Nothing was formatted");
+      nodes.runOn(1, "allow-new-cluster --config FILE").requireSuccess();
       nodes.start(1, 2, 3);
       nodes.start(4);
       assertThat(nodes.runOn(3, "quorum add-voter --config FILE -b " + nodes.address(1)).out())

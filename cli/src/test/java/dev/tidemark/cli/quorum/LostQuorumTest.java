@@ -103,6 +103,7 @@ class LostQuorumTest {
                 "tidemark.form",
                 String.join(",", ids.stream().map(nodes::controllerAddress).toList()));
       }
+      nodes.runOn(1, "allow-new-cluster --config FILE").requireSuccess();
       nodes.start(1, 2, 3);
       nodes.run("topic create orders").requireSuccess();
       nodes.run("produce orders", "before").requireSuccess();

@@ -15,7 +15,7 @@ public final class ZooKeeperConfig {
       List.of("default.replication.factor", "offsets.topic.replication.factor");
   private static final String ABOVE_ONE = "\\+?0*([2-9]|[1-9]\\d+)";
   private static final String REMEDY =
-      "For one cluster, add CONTROLLER://:9093 to listeners, set controller.listener.names=CONTROLLER, and start all nodes unformatted with --form HOST1:9093,HOST2:9093,HOST3:9093 (KAFKA_TIDEMARK_FORM). For a single node, remove "
+      "For one cluster, add CONTROLLER://:9093 to listeners, set controller.listener.names=CONTROLLER, run 'tidemark allow-new-cluster' on HOST1, and start all nodes unformatted with --form HOST1:9093,HOST2:9093,HOST3:9093 (KAFKA_TIDEMARK_FORM). For a single node, remove "
           + KEY
           + ".";
 

@@ -8,6 +8,7 @@ import dev.tidemark.controller.member.AdmissionRequest;
 import dev.tidemark.controller.member.Member;
 import dev.tidemark.logdir.LogDirIdentity;
 import dev.tidemark.logdir.LogDirectories;
+import dev.tidemark.logdir.NewClusterPermit;
 import dev.tidemark.quorum.QuorumAddress;
 import dev.tidemark.server.SecureRandomness;
 import dev.tidemark.server.SystemClock;
@@ -86,7 +87,13 @@ final class ClusterSearch {
     }
   }
 
-  private Optional<Assignment> poll() throws JoinRejectedException {
+  private Optional<Assignment> poll() throws IOException {
+    if (NodeJoin.firstLogDir(config).exists(LogDirIdentity.FILE)) {
+      // The lock is on the directory that the disk now hides.
+      throw new JoinRejectedException(
+          "a formatted disk was mounted at %s while it waited; start it again"
+              .formatted(config.logDirs().getFirst()));
+    }
     Map<QuorumAddress, Peer> founders = new LinkedHashMap<>();
     for (QuorumAddress address : own.founders()) {
       Peer peer =
@@ -143,7 +150,7 @@ final class ClusterSearch {
         reports.stream().flatMap(report -> report.controllers().stream()).distinct().toList());
   }
 
-  private Optional<Assignment> form(Map<QuorumAddress, Peer> founders) {
+  private Optional<Assignment> form(Map<QuorumAddress, Peer> founders) throws IOException {
     obstacle = FormingRule.obstacle(founder.status(), founders).orElse("");
     if (!obstacle.isEmpty()) {
       return Optional.empty();
@@ -151,6 +158,12 @@ final class ClusterSearch {
     if (founders.size() == 1) {
       throw new InvalidConfigException(
           "tidemark.form lists only this node, whose empty disk may be a lost or unmounted one. For a new single server, remove it and run 'tidemark format'. To return to a cluster, use --join.");
+    }
+    // Exiting lets a service manager try again, which finds a disk that is mounted late.
+    if (!NewClusterPermit.isIn(NodeJoin.firstLogDir(config))) {
+      throw new IOException(
+          "all nodes of tidemark.form are empty, and no new cluster was allowed. If the cluster has existed, its disks are missing: mount them, here at %s, or correct log.dirs. For a new cluster, run 'tidemark allow-new-cluster --config FILE' on this node. Then start it again"
+              .formatted(config.logDirs().getFirst()));
     }
     String clusterId = LogDirectories.newClusterId(new SecureRandomness());
     LOG.info("Forming cluster {} as node {}", clusterId, config.nodeId());

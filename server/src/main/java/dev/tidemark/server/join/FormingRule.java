@@ -10,7 +10,8 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * Decides whether this node starts a new cluster. Only the first founder does, and only if every
- * founder reports an empty disk: a majority is not enough, since the rest may hold a cluster.
+ * founder reports an empty disk: a majority is not enough, since the rest may hold a cluster. That
+ * node also needs a {@link dev.tidemark.logdir.NewClusterPermit}, since all disks may be missing.
  */
 final class FormingRule {
   private FormingRule() {}
@@ -47,6 +48,8 @@ final class FormingRule {
                 .allMatch(status -> status.state() == FounderStatus.State.READY);
     return forms
         ? Optional.empty()
-        : Optional.of("all listed nodes are empty, so the first is about to form the cluster");
+        : Optional.of(
+            "all listed nodes are empty. If the cluster has existed, mount their disks. A new one is formed by %s, once 'tidemark allow-new-cluster' has run there"
+                .formatted(founders.keySet().iterator().next().text()));
   }
 }

@@ -1,5 +1,6 @@
 package dev.tidemark.server.node;
 
+import dev.tidemark.config.ClusterConfig;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,11 @@ public record FormatOptions(
   /** Returns a copy with users such as {@code SCRAM-SHA-256=[name=alice,password=secret]}. */
   public FormatOptions withScram(List<String> users) {
     return new FormatOptions(clusterId, voters, initialControllers, List.copyOf(users));
+  }
+
+  /** Whether the node would help to start a cluster, rather than only join one. */
+  public boolean makesInitialVoter(ClusterConfig cluster) {
+    return cluster.isController() && !(voters == Voters.NONE && cluster.staticVoters().isEmpty());
   }
 
   /** Omits the SCRAM users, which include passwords. */

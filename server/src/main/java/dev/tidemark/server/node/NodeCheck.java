@@ -4,6 +4,7 @@ import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.InvalidConfigException;
 import dev.tidemark.logdir.LogDirIdentity;
 import dev.tidemark.logdir.LogDirRejectedException;
+import dev.tidemark.logdir.NewClusterPermit;
 import dev.tidemark.quorum.ExclusionMarker;
 import dev.tidemark.server.fs.FileDirectory;
 import dev.tidemark.server.tls.NodeTls;
@@ -39,6 +40,11 @@ public final class NodeCheck {
   public static boolean isFormatted(BrokerConfig config) {
     return config.logDirs().stream()
         .anyMatch(dir -> Files.exists(Path.of(dir, LogDirIdentity.FILE)));
+  }
+
+  /** Whether the node has a {@link NewClusterPermit}. */
+  public static boolean mayFormCluster(BrokerConfig config) {
+    return Files.exists(Path.of(config.logDirs().getFirst(), NewClusterPermit.FILE));
   }
 
   /** Says why the node must not start on its data, whatever the other nodes do. */

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -257,6 +258,23 @@ public final class NodeConfigs {
   /** The configs by key. PEM text keeps its placeholders, see {@link Placeholders#PEM_KEYS}. */
   public Map<String, String> values() {
     return ConfigFile.values(all);
+  }
+
+  /**
+   * Rejects Kafka's default for the log directory, which is under /tmp.
+   *
+   * @throws InvalidConfigException with the line to add
+   */
+  public void requireLogDirs() {
+    if (Stream.of("log.dirs", "log.dir").anyMatch(key -> isSet(key, all.get(key)))) {
+      return;
+    }
+    String former = BrokerConfig.parse(values()).logDirs().getFirst();
+    throw new InvalidConfigException(
+        isFormatted()
+            ? "log.dirs is not set, and %1$s, which the system may empty at any time, holds a node's data. Add the line log.dirs=%1$s, or stop the node, move that directory to a lasting disk and name it there."
+                .formatted(former)
+            : "log.dirs is not set. Add a line such as log.dirs=/var/lib/tidemark, with a directory on a lasting disk.");
   }
 
   /** One warning for each variable or line that has no effect. */

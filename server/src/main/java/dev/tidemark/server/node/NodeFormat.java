@@ -106,9 +106,7 @@ final class NodeFormat {
       return List.of();
     }
     List<ApiMessageAndVersion> users = ScramArguments.parse(options.scram());
-    boolean joins =
-        options.voters() == FormatOptions.Voters.NONE && cluster.staticVoters().isEmpty();
-    return cluster.isController() && !joins && LogDirIdentity.read(metadataDir).isEmpty()
+    return options.makesInitialVoter(cluster) && LogDirIdentity.read(metadataDir).isEmpty()
         ? users
         : List.of();
   }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.config.HostPort;
 import dev.tidemark.logdir.LogDirIdentity;
+import dev.tidemark.logdir.NewClusterPermit;
 import dev.tidemark.metadata.HealingConfig;
 import dev.tidemark.quorum.QuorumAddress;
 import dev.tidemark.server.call.Caller;
@@ -74,6 +75,39 @@ class NodeJoinTest {
         + IntStream.rangeClosed(1, founders)
             .mapToObj(nodes::controller)
             .collect(Collectors.joining(","));
+  }
+
+  private List<Integer> formThree() throws Exception {
+    NewClusterPermit.grant(new FileDirectory(nodes.disk(1)));
+    return nodes.startTogether(form(3), 1, 2, 3);
+  }
+
+  @Test
+  void foundersWhoseDisksAreAllMissingFormNoSecondCluster() throws Exception {
+    NewClusterPermit.grant(new FileDirectory(nodes.disk(2)));
+    formThree();
+    String clusterId = nodes.identity(1).clusterId();
+    for (int machine = 1; machine <= 3; machine++) {
+      nodes.kill(machine);
+      assertThat(nodes.disk(machine).resolve(NewClusterPermit.FILE)).doesNotExist();
+      Files.move(nodes.disk(machine), directory.resolve("unmounted" + machine));
+    }
+
+    List<Future<Integer>> others = List.of(nodes.launch(2, form(3)), nodes.launch(3, form(3)));
+    assertThatThrownBy(() -> nodes.start(1, form(3)))
+        .hasMessageContainingAll("mount them", nodes.disk(1).toString(), "allow-new-cluster");
+
+    assertThat(others).noneMatch(Future::isDone);
+    for (int machine = 1; machine <= 3; machine++) {
+      assertThat(nodes.disk(machine).resolve(LogDirIdentity.FILE)).doesNotExist();
+      Files.move(nodes.disk(machine), directory.resolve("hidden" + machine));
+      Files.move(directory.resolve("unmounted" + machine), nodes.disk(machine));
+    }
+    for (Future<Integer> waiting : others) {
+      assertThatThrownBy(() -> JoiningNodes.idOf(waiting)).hasMessageContaining("start it again");
+    }
+    assertThat(nodes.startTogether(form(3), 1, 2, 3)).containsExactly(1, 2, 3);
+    assertThat(nodes.identity(1).clusterId()).isEqualTo(clusterId);
   }
 
   @Test
@@ -160,7 +194,7 @@ class NodeJoinTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aSpareThatReturnsAtAnotherAddressStillGetsAVote(boolean isBroker) throws Exception {
-    nodes.startTogether(form(3), 1, 2, 3);
+    formThree();
     String join = "tidemark.join=" + nodes.controller(1);
     String roles = "process.roles=controller" + (isBroker ? ",broker" : "");
     IntFunction<String> at =
@@ -186,7 +220,7 @@ class NodeJoinTest {
 
   @Test
   void aSpareHoldsBackItsNewAddressUntilTheFeatureUpgrade() throws Exception {
-    nodes.startTogether(form(3), 1, 2, 3);
+    formThree();
     String join = "tidemark.join=" + nodes.controller(1);
     try (Admin admin = Admin.create(client(1))) {
       nodes.awaitVoters(admin, 1, 2, 3);
@@ -250,7 +284,7 @@ class NodeJoinTest {
             jaas,
             login.formatted("admin", "right")));
     nodes.users = security.withUsers(FormatOptions.DEFAULTS).scram();
-    assertThat(nodes.startTogether(form(3), 1, 2, 3)).containsExactly(1, 2, 3);
+    assertThat(formThree()).containsExactly(1, 2, 3);
 
     String join = "tidemark.join=" + nodes.client(1);
     assertThatThrownBy(() -> nodes.start(4, join, jaas + "=" + login.formatted("admin", "wrong")))
@@ -285,7 +319,7 @@ class NodeJoinTest {
 
   @Test
   void emptiedFoundersWaitForTheOneThatIsDown() throws Exception {
-    nodes.startTogether(form(3), 1, 2, 3);
+    formThree();
     nodes.kill(3);
     nodes.loseDisk(1);
     nodes.loseDisk(2);
