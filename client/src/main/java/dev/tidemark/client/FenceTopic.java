@@ -27,14 +27,15 @@ public final class FenceTopic {
     return (short) Math.min(3, brokers);
   }
 
-  /** Returns the topic configs to create the topic with. */
+  /** Returns the topic configs to create the topic with. They suit any replication factor. */
   public static Map<String, String> configs(int replicationFactor) {
     return Map.of(
         "cleanup.policy", "compact",
         // A claimant may have to read its claim back after a newer one has superseded it.
         "min.compaction.lag.ms", "3600000",
         "segment.bytes", "16777216",
-        "min.insync.replicas", Integer.toString(Math.min(2, replicationFactor)),
+        // Brokers cap it at the number of replicas, which grows with the cluster.
+        "min.insync.replicas", "2",
         "unclean.leader.election.enable", "false");
   }
 

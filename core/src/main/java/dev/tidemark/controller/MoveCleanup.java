@@ -11,14 +11,11 @@ import dev.tidemark.metadata.TierMarks;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
-import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
-import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -93,14 +90,7 @@ final class MoveCleanup {
             && partitions(image).allMatch(one -> one.addingReplicas.length == 0);
     boolean removes = wasIdle && isIdle;
     wasIdle = isIdle && !removes;
-    ConfigRecord removal =
-        new ConfigRecord()
-            .setResourceType(ConfigResource.Type.BROKER.id())
-            .setResourceName("")
-            .setName(MoveKeys.THROTTLED_RATE)
-            .setValue(null);
-    return new Decision<>(
-        removes ? List.of(new ApiMessageAndVersion(removal, (short) 0)) : List.of(), 0);
+    return new Decision<>(removes ? List.of(MoveKeys.throttleRecord(null)) : List.of(), 0);
   }
 
   private static List<BrokerRegistration> stopped(MetadataImage image) {

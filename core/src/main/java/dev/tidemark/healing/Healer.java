@@ -4,11 +4,13 @@ import dev.tidemark.env.Reply;
 import dev.tidemark.env.Timers;
 import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.CordonedBrokers;
+import dev.tidemark.metadata.DefaultReplicaMarks;
 import dev.tidemark.metadata.HealingConfig;
 import dev.tidemark.metadata.MetadataListener;
+import dev.tidemark.metadata.ReplicaTargets;
 import dev.tidemark.peer.InterBroker;
-import dev.tidemark.plan.InternalTopics;
 import dev.tidemark.plan.Plan;
+import dev.tidemark.plan.TopicGrowth;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +31,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Heals the cluster while this broker is the serving one with the lowest id. Each round measures
  * the disks, plans in the background and starts ordinary reassignments, so a successor needs no
- * state. Sets no timer unless {@link HealingConfig} enables something. Owned by data shard 0.
+ * state. Without healing, it only raises topics to their {@link ReplicaTargets}, and repeats its
+ * rounds only while one lacks replicas. Owned by data shard 0.
  */
 public final class Healer implements MetadataListener {
   private static final Logger LOG = LoggerFactory.getLogger(Healer.class);
@@ -98,6 +101,8 @@ public final class Healer implements MetadataListener {
             && delta.configsDelta().changes().keySet().stream()
                 .anyMatch(one -> one.type() == ConfigResource.Type.BROKER))) {
       onChange();
+    } else if (DefaultReplicaMarks.areChangedBy(delta) && !config().isEnabled()) {
+      scheduleIn(PROMPT_MS);
     }
   }
 
@@ -119,6 +124,10 @@ public final class Healer implements MetadataListener {
 
   private void startRound() {
     timer = null;
+    Map<String, Integer> targets = ReplicaTargets.unmet(image(), properties);
+    if (!config().isEnabled() && targets.isEmpty()) {
+      return;
+    }
     scheduleIn(
         isInRound
             ? PROMPT_MS
@@ -136,16 +145,18 @@ public final class Healer implements MetadataListener {
           List.of(
               "it needs level 4 of tidemark.version; upgrade all nodes, then run 'tidemark feature upgrade'"));
     } else if (config().isEnabled()
-        || !InternalTopics.toGrow(
-                ImageModel.of(image(), InternalTopics.names(), Map.of()), properties)
+        || !TopicGrowth.due(ImageModel.of(image(), targets.keySet(), Map.of()), targets)
             .isEmpty()) {
       isInRound = true;
       MetadataImage planned = image();
-      survey.start(logDirs -> plan(planned, logDirs));
+      survey.start(logDirs -> plan(planned, targets, logDirs));
     }
   }
 
-  private void plan(MetadataImage planned, Map<Integer, DescribeLogDirsResponseData> logDirs) {
+  private void plan(
+      MetadataImage planned,
+      Map<String, Integer> targets,
+      Map<Integer, DescribeLogDirsResponseData> logDirs) {
     HealingConfig config = HealingConfig.of(planned, properties);
     boolean wasBalancing = isBalancing;
     peers
@@ -157,7 +168,7 @@ public final class Healer implements MetadataListener {
                 HealingPlan.of(
                     ImageModel.of(planned, planned.topics().topicsByName().keySet(), logDirs),
                     config,
-                    properties,
+                    targets,
                     wasBalancing),
             Reply.of(
                 plan -> {
@@ -207,6 +218,7 @@ public final class Healer implements MetadataListener {
       relief.onStarted(plan);
       moves.start(
           plan,
+          config,
           error -> {
             isInRound = false;
             if (error == null) {
@@ -233,7 +245,7 @@ public final class Healer implements MetadataListener {
   }
 
   private @Nullable String reasonToWait(HealingPlan plan, HealingConfig config) {
-    // More replicas for an internal topic are right whatever else happens, and they are small.
+    // More replicas for a topic that lacks them are right whatever else happens.
     String reason =
         plan.isGrowth() ? null : history.reasonToWait(plan.down(), config.delayMs(), nowMs());
     if (reason == null && !plan.unmeasured().isEmpty()) {
@@ -249,13 +261,16 @@ public final class Healer implements MetadataListener {
         && !(reason.equals(status.reason()) && obstacles.equals(status.obstacles()))) {
       LOG.info("Healing is {}: {}", state, reason);
       obstacles.forEach(one -> LOG.warn("Healing needs an operator: {}", one));
+    } else if (!config().isEnabled()
+        && ClusterFeatures.hasHealing(image())
+        && !obstacles.equals(status.obstacles())) {
+      obstacles.forEach(one -> LOG.warn("Topics cannot gain their default replicas: {}", one));
     }
     status = new HealingStatus(state, reason, obstacles, moves.actions());
   }
 
   private boolean isWanted() {
-    HealingConfig config = config();
-    return !isStopped && (config.isEnabled() || config.growsInternalTopics()) && isResponsible();
+    return !isStopped && isResponsible();
   }
 
   private boolean isResponsible() {

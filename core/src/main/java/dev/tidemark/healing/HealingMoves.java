@@ -3,7 +3,9 @@ package dev.tidemark.healing;
 import dev.tidemark.env.Clock;
 import dev.tidemark.env.Probe;
 import dev.tidemark.env.Reply;
+import dev.tidemark.metadata.HealingConfig;
 import dev.tidemark.plan.Plan;
+import dev.tidemark.protocol.field.PrivateField;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
@@ -40,11 +42,16 @@ final class HealingMoves {
   }
 
   /** Calls back with the first error, or null. */
-  void start(HealingPlan plan, Consumer<@Nullable String> done) {
+  void start(HealingPlan plan, HealingConfig config, Consumer<@Nullable String> done) {
     // If an operator has changed a replication factor meanwhile, the controller rejects that move.
     var request =
         new AlterPartitionReassignmentsRequestData()
             .setAllowReplicationFactorChange(plan.moves().stream().anyMatch(Plan.Move::resizes));
+    if (plan.isGrowth()) {
+      // While healing is enabled, the brokers throttle all moves by themselves.
+      PrivateField.DEFAULT_GROWTH.putLong(
+          request, config.isEnabled() ? 0 : config.bytesPerSecond());
+    }
     Map<String, ReassignableTopic> topics = new TreeMap<>();
     for (Plan.Move move : plan.moves()) {
       topics

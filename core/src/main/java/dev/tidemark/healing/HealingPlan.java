@@ -3,10 +3,10 @@ package dev.tidemark.healing;
 import dev.tidemark.metadata.HealingConfig;
 import dev.tidemark.plan.ClusterModel;
 import dev.tidemark.plan.Goal;
-import dev.tidemark.plan.InternalTopics;
 import dev.tidemark.plan.Plan;
 import dev.tidemark.plan.PlanLimits;
 import dev.tidemark.plan.Planner;
+import dev.tidemark.plan.TopicGrowth;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -25,7 +25,7 @@ import org.apache.kafka.common.internals.Topic;
  * @param down the brokers that have replicas and do not serve
  * @param unmeasured the serving brokers whose free space is unknown
  * @param running the number of running moves
- * @param isGrowth whether the moves only add replicas to internal topics
+ * @param isGrowth whether the moves only raise topics to their default replication factor
  * @param isBalancing whether brokers are getting their share, which may take several plans
  */
 record HealingPlan(
@@ -39,10 +39,11 @@ record HealingPlan(
   /** Each new replica is a directory to create, which must not crowd out other work. */
   static final int MAX_RUNNING_MOVES = 1_000;
 
+  /** {@code targets} are the replication factors to which topics are to grow. */
   static HealingPlan of(
       ClusterModel cluster,
       HealingConfig config,
-      Map<String, String> properties,
+      Map<String, Integer> targets,
       boolean wasBalancing) {
     SortedSet<Integer> down = new TreeSet<>();
     cluster.partitions().forEach(one -> down.addAll(one.target()));
@@ -72,18 +73,18 @@ record HealingPlan(
     // lead.
     PlanLimits limits = new PlanLimits(config.maxDiskPercent(), false, true);
     PlanLimits estimate = new PlanLimits(config.maxDiskPercent(), false);
-    Map<String, Integer> factors =
-        config.growsInternalTopics() ? InternalTopics.toGrow(led, properties) : Map.of();
-    Plan growth = factors.isEmpty() ? null : Planner.plan(led, Goal.resize(factors), limits);
-    if (!config.isEnabled() || (growth != null && !growth.moves().isEmpty())) {
-      return new HealingPlan(
-          down,
-          unmeasured,
-          running,
-          growth == null ? List.of() : growth.moves(),
-          List.of(),
-          true,
-          wasBalancing);
+    Map<String, Integer> factors = TopicGrowth.due(led, targets);
+    List<Plan.Move> growing = List.of();
+    List<String> unfitting = List.of();
+    if (!factors.isEmpty()) {
+      Plan growth = Planner.plan(led, Goal.resize(factors), limits);
+      growing = first(growth, running, 0);
+      if (growth.moves().isEmpty() && running == 0) {
+        unfitting = growth.obstacles().stream().map(Plan.Obstacle::text).toList();
+      }
+    }
+    if (!config.isEnabled() || !growing.isEmpty()) {
+      return new HealingPlan(down, unmeasured, running, growing, unfitting, true, wasBalancing);
     }
     Set<Integer> lacking = lackingShare(led);
     Goal repair = new Goal(down, Map.of(), Goal.Extent.DISKS, null);
@@ -91,6 +92,7 @@ record HealingPlan(
     boolean isStep = plan.isLimitedByDisks() && (running > 0 || !plan.moves().isEmpty());
     List<String> obstacles =
         obstacles(cluster, isStep ? Planner.plan(led, repair, estimate) : plan, down);
+    obstacles.addAll(unfitting);
     if ((wasBalancing || !lacking.isEmpty()) && plan.moves().isEmpty() && running == 0) {
       Plan even = Planner.plan(led, Goal.balance(Map.of()), limits);
       if (wasBalancing
@@ -185,7 +187,7 @@ record HealingPlan(
           down.size() == 1
               ? "broker " + down.first() + " is dead"
               : "brokers " + down + " are dead";
-      case REPLICATION_FACTOR -> "internal topics lack replicas";
+      case REPLICATION_FACTOR -> "topics have fewer replicas than their default";
       case FULL_DISK -> "a disk is nearly full";
       case RACKS -> "replicas share a rack";
       case BALANCE -> "a broker lacks its share of replicas";

@@ -6,6 +6,7 @@ import dev.tidemark.protocol.field.RestoreField;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.apache.kafka.clients.admin.FeatureMetadata;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
@@ -173,6 +174,12 @@ public final class ClusterFeatures {
     return tidemarkLevel(image) >= CURRENT_FORMAT_LEVEL;
   }
 
+  /** Like {@link #hasCurrentFormat(MetadataImage)}, from what an admin client reports. */
+  public static boolean hasCurrentFormat(FeatureMetadata features) {
+    var level = features.finalizedFeatures().get(MetadataBootstrap.TIDEMARK_FEATURE);
+    return level != null && level.maxVersionLevel() >= CURRENT_FORMAT_LEVEL;
+  }
+
   /** Whether a broker's release knows compaction marks. That needs no finalized level. */
   public static boolean supportsCompactionMarks(MetadataImage image, int brokerId) {
     BrokerRegistration broker = image.cluster().broker(brokerId);
@@ -187,6 +194,9 @@ public final class ClusterFeatures {
 
   /** The level of tidemark.version that adds one of Tidemark's topic or link configs. */
   public static short levelOf(String key) {
+    if (key.equals(DefaultReplicaMarks.REQUESTED)) {
+      return CURRENT_FORMAT_LEVEL;
+    }
     if (key.equals(RestoreField.CONFIG)) {
       return FIRST_LEVEL_WITH_RESTORES;
     }

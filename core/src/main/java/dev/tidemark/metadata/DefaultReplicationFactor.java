@@ -8,7 +8,9 @@ import org.slf4j.LoggerFactory;
 /** The replication factor of a topic for which neither the request nor a config sets one. */
 public final class DefaultReplicationFactor {
   private static final Logger LOG = LoggerFactory.getLogger(DefaultReplicationFactor.class);
-  private static final int PREFERRED = 3;
+
+  /** What a cluster with enough brokers uses. */
+  public static final int PREFERRED = 3;
 
   private DefaultReplicationFactor() {}
 
@@ -19,10 +21,12 @@ public final class DefaultReplicationFactor {
 
   /**
    * Warns that a new topic got fewer than three replicas, except on a standalone node, which no
-   * broker can join.
+   * broker can join, and unless it will gain them by itself.
    */
-  public static void warnIfLowered(String topic, int replicas, Map<String, String> properties) {
+  public static void warnIfLowered(
+      MetadataImage image, String topic, int replicas, Map<String, String> properties) {
     if (replicas < PREFERRED
+        && !ClusterFeatures.hasCurrentFormat(image)
         && !properties.getOrDefault("controller.listener.names", "").isEmpty()) {
       LOG.warn(
           "Topic {} gets replication factor {} instead of {} because too few brokers are registered."

@@ -1,6 +1,7 @@
 package dev.tidemark.metadata;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.image.MetadataImage;
 
@@ -8,17 +9,11 @@ import org.apache.kafka.image.MetadataImage;
  * What the cluster repairs by itself. A dynamic config of the cluster overrides server.properties.
  *
  * @param delayMs how long a node must stay down before it counts as dead
- * @param bytesPerSecond the throttle of moves while healing is enabled
+ * @param bytesPerSecond the throttle of growing topics, and of all moves while healing is enabled
  * @param maxDiskPercent no move fills a disk beyond this
- * @param growsInternalTopics whether internal topics gain replicas as brokers join; unless it is
- *     set, healing implies it
  */
 public record HealingConfig(
-    boolean isEnabled,
-    long delayMs,
-    long bytesPerSecond,
-    int maxDiskPercent,
-    boolean growsInternalTopics) {
+    boolean isEnabled, long delayMs, long bytesPerSecond, int maxDiskPercent) {
   public static final String ENABLE = "tidemark.healing.enable";
   public static final String DELAY_MS = "tidemark.healing.delay.ms";
   public static final String THROTTLED_RATE = "tidemark.healing.throttled.rate";
@@ -33,14 +28,29 @@ public record HealingConfig(
 
   /** {@code properties} is the content of server.properties. */
   public static HealingConfig of(MetadataImage image, Map<String, String> properties) {
-    Map<String, String> dynamic = MoveKeys.ofCluster(image);
-    UnaryOperator<String> text = key -> dynamic.getOrDefault(key, properties.getOrDefault(key, ""));
-    boolean isEnabled = MoveKeys.parse(ENABLE, text, Boolean.class, false);
+    UnaryOperator<String> text = texts(image, properties);
     return new HealingConfig(
-        isEnabled,
+        MoveKeys.parse(ENABLE, text, Boolean.class, false),
         MoveKeys.parse(DELAY_MS, text, Long.class, DEFAULT_DELAY_MS),
         MoveKeys.parse(THROTTLED_RATE, text, Long.class, DEFAULT_BYTES_PER_SECOND),
-        MoveKeys.parse(MAX_DISK_PERCENT, text, Integer.class, DEFAULT_MAX_DISK_PERCENT),
-        MoveKeys.parse(GROW_INTERNAL_TOPICS, text, Boolean.class, isEnabled));
+        MoveKeys.parse(MAX_DISK_PERCENT, text, Integer.class, DEFAULT_MAX_DISK_PERCENT));
+  }
+
+  /**
+   * Whether all internal topics grow, or none. Healing implies the former. If empty, those grow
+   * that have a {@linkplain DefaultReplicaMarks mark}.
+   */
+  public static Optional<Boolean> growsInternalTopics(
+      MetadataImage image, Map<String, String> properties) {
+    UnaryOperator<String> text = texts(image, properties);
+    boolean isEnabled = MoveKeys.parse(ENABLE, text, Boolean.class, false);
+    return isEnabled || !text.apply(GROW_INTERNAL_TOPICS).isEmpty()
+        ? Optional.of(MoveKeys.parse(GROW_INTERNAL_TOPICS, text, Boolean.class, isEnabled))
+        : Optional.empty();
+  }
+
+  private static UnaryOperator<String> texts(MetadataImage image, Map<String, String> properties) {
+    Map<String, String> dynamic = MoveKeys.ofCluster(image);
+    return key -> dynamic.getOrDefault(key, properties.getOrDefault(key, ""));
   }
 }

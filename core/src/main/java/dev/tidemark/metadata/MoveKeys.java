@@ -10,9 +10,12 @@ import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.Range;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerRegistration;
+import org.apache.kafka.server.common.ApiMessageAndVersion;
+import org.jspecify.annotations.Nullable;
 
 /** The dynamic configs of replica moves and of healing. */
 public final class MoveKeys {
@@ -56,7 +59,7 @@ public final class MoveKeys {
               HealingConfig.DEFAULT_BYTES_PER_SECOND,
               Range.atLeast(1),
               Importance.MEDIUM,
-              "The throttle of moves while healing is enabled, in bytes per second.")
+              "The throttle of topics that gain replicas, and of all moves while healing is enabled, in bytes per second.")
           .define(
               HealingConfig.MAX_DISK_PERCENT,
               ConfigDef.Type.INT,
@@ -74,9 +77,20 @@ public final class MoveKeys {
 
   private MoveKeys() {}
 
-  /** Whether a command has set a throttle. */
+  /** Whether a command or the growth of a topic has set a throttle. */
   public static boolean hasThrottle(MetadataImage image) {
     return ofCluster(image).containsKey(THROTTLED_RATE);
+  }
+
+  /** The record that sets {@link #THROTTLED_RATE}, or removes it for null. */
+  public static ApiMessageAndVersion throttleRecord(@Nullable Long bytesPerSecond) {
+    ConfigRecord record =
+        new ConfigRecord()
+            .setResourceType(ConfigResource.Type.BROKER.id())
+            .setResourceName("")
+            .setName(THROTTLED_RATE)
+            .setValue(bytesPerSecond == null ? null : bytesPerSecond.toString());
+    return new ApiMessageAndVersion(record, (short) 0);
   }
 
   /** The throttle that applies to moves; {@code Long.MAX_VALUE} if there is none. */

@@ -3,6 +3,8 @@ package dev.tidemark.topic;
 import dev.tidemark.config.InternalTopicConfig;
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Timers;
+import dev.tidemark.metadata.ClusterFeatures;
+import dev.tidemark.metadata.DefaultReplicaMarks;
 import dev.tidemark.metadata.DefaultReplicationFactor;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.protocol.ErrorText;
@@ -159,6 +161,25 @@ public final class AutoTopicCreation {
           .forEach((key, value) ->
               topic.configs().mustAdd(new CreatableTopicConfig().setName(key).setValue(value)));
     }
+    return markAsDefault(topic);
+  }
+
+  /** Gives the topic this broker's default replication factor. */
+  public CreatableTopic withDefaultReplicas(CreatableTopic topic) {
+    return markAsDefault(
+        topic.setReplicationFactor(defaultTopic(topic.name()).replicationFactor()));
+  }
+
+  /** The controller would take a number from this broker's configs for a user's choice. */
+  private CreatableTopic markAsDefault(CreatableTopic topic) {
+    if (topic.replicationFactor() != -1
+        && ClusterFeatures.hasCurrentFormat(view.image())
+        && topic.configs().find(DefaultReplicaMarks.REQUESTED) == null) {
+      topic
+          .configs()
+          .mustAdd(
+              new CreatableTopicConfig().setName(DefaultReplicaMarks.REQUESTED).setValue("true"));
+    }
     return topic;
   }
 
@@ -241,7 +262,7 @@ public final class AutoTopicCreation {
             && internal != null
             && internal.explicitReplicationFactor() < 0) {
           DefaultReplicationFactor.warnIfLowered(
-              topic.name(), topic.replicationFactor(), properties);
+              view.image(), topic.name(), topic.replicationFactor(), properties);
         }
       }
       names.forEach(AutoTopicCreation.this::finish);

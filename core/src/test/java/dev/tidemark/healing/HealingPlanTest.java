@@ -3,6 +3,7 @@ package dev.tidemark.healing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.metadata.HealingConfig;
+import dev.tidemark.metadata.ReplicaTargets;
 import dev.tidemark.plan.ClusterModel;
 import dev.tidemark.plan.Goal;
 import dev.tidemark.plan.Plan;
@@ -61,7 +62,33 @@ class HealingPlanTest {
   }
 
   private static HealingPlan heal(ClusterModel cluster) {
-    return HealingPlan.of(cluster, new HealingConfig(true, 1, 1, 90, true), Map.of(), false);
+    return HealingPlan.of(
+        cluster,
+        new HealingConfig(true, 1, 1, 90),
+        ReplicaTargets.ofInternalTopics(Map.of()),
+        false);
+  }
+
+  private static HealingPlan grow(ClusterModel cluster) {
+    return HealingPlan.of(cluster, new HealingConfig(false, 1, 1, 90), Map.of("t", 3), false);
+  }
+
+  @Test
+  void growthStartsABoundedNumberOfMoves() {
+    add(HealingPlan.MAX_RUNNING_MOVES + 10, List.of(1), List.of(), List.of());
+    assertThat(grow(cluster(1, 10_000 * GB)).moves())
+        .hasSize(HealingPlan.MAX_RUNNING_MOVES)
+        .allMatch(move -> move.to().size() == 3);
+  }
+
+  @Test
+  void growthFillsNoDiskBeyondTheLimitAndSaysSo() {
+    for (int id = 1; id <= 4; id++) {
+      add(9, List.of(id), List.of(), List.of());
+    }
+    HealingPlan plan = grow(cluster(1, 10 * GB));
+    assertThat(plan.moves()).isEmpty();
+    assertThat(plan.obstacles()).isNotEmpty();
   }
 
   @Test

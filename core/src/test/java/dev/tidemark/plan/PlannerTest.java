@@ -2,6 +2,7 @@ package dev.tidemark.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.metadata.ReplicaTargets;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -147,9 +148,10 @@ class PlannerTest {
     cluster.add("__consumer_offsets", 0, List.of(1));
     cluster.add("__transaction_state", 0, List.of(1));
     Map<String, String> configs = Map.of("transaction.state.log.replication.factor", "1");
-    assertThat(InternalTopics.toGrow(cluster.model(), configs)).isEmpty();
+    assertThat(TopicGrowth.due(cluster.model(), ReplicaTargets.ofInternalTopics(configs)))
+        .isEmpty();
     cluster.racks.put(3, "a");
-    assertThat(InternalTopics.toGrow(cluster.model(), configs))
+    assertThat(TopicGrowth.due(cluster.model(), ReplicaTargets.ofInternalTopics(configs)))
         .isEqualTo(Map.of("__consumer_offsets", 3));
   }
 }

@@ -19,6 +19,7 @@ record Epilogues(
   private static final int PERCENT_CONDITIONAL = 15;
   private static final int PERCENT_REWINDS = 10;
   private static final int PERCENT_BACKFILLS = 15;
+  private static final int PERCENT_GROWTH = 20;
   private static final int PERCENT_TIERING = 30;
 
   static boolean hasTiering(long seed) {
@@ -49,6 +50,9 @@ record Epilogues(
     }
     if (coverage.addIf(Feature.BACKFILL, randomness.fork("backfill").chance(PERCENT_BACKFILLS))) {
       report("backfill", new Backfill(seed, lines).run());
+    }
+    if (coverage.addIf(Feature.GROWTH, randomness.fork("growth").chance(PERCENT_GROWTH))) {
+      report("growth", new GrowingCluster(seed, lines).run());
     }
     if (coverage.addIf(Feature.TIERING, hasTiering(seed))) {
       report("tiering", new TieredHistory(seed, lines).run());

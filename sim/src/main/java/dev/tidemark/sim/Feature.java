@@ -23,6 +23,8 @@ public enum Feature {
   RESTORE,
   /** The run ends with racing conditional appends, as of the schema registry. */
   CONDITIONAL_APPENDS,
+  /** The run ends with one node that grows into a cluster, whose topics gain replicas. */
+  GROWTH,
   /** The run ends with a tiered topic beside an untiered twin, and a store that fails. */
   TIERING,
   /** The run ends with the recovery from a lost quorum. */

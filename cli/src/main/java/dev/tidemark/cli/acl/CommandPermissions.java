@@ -16,7 +16,7 @@ final class CommandPermissions {
       acl add, acl remove, user set, user delete, feature upgrade | alter | |
       quorum add-voter, quorum remove-voter, broker unregister | alter | |
       broker drain, broker retire, balance | alter,alter-configs | describe |
-      topic set-replication-factor | alter,alter-configs | describe,describe-configs |
+      topic set-replication-factor | alter,alter-configs | describe,describe-configs,alter-configs |
       log-dirs, lost-tail list | describe | describe |
       quota list | describe-configs | |
       quota set, quota unset | alter-configs | |

@@ -2,14 +2,18 @@ package dev.tidemark.cli.feature;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.tidemark.cli.cluster.Topics;
 import dev.tidemark.cli.common.AdminCommand;
 import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.metadata.ClusterFeatures;
+import dev.tidemark.metadata.DefaultReplicationFactor;
 import dev.tidemark.metadata.MetadataBootstrap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.FinalizedVersionRange;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.apache.kafka.server.common.ShareVersion;
 import org.apache.kafka.server.common.StreamsVersion;
@@ -28,7 +32,36 @@ final class FeatureUpgradeCommand extends AdminCommand {
 
   @Override
   protected void run(Admin admin) throws CommandException, InterruptedException {
+    boolean hadMarks =
+        ClusterFeatures.hasCurrentFormat(await(admin.describeFeatures().featureMetadata()));
     raiseTo(MetadataBootstrap.supportedFeatures(), admin);
+    if (!hadMarks) {
+      try {
+        listFixedTopics(admin);
+      } catch (CommandException e) {
+        System.err.println(
+            "Warning: the topics that lack replicas cannot be listed: " + e.getMessage());
+      }
+    }
+  }
+
+  /** Nothing has recorded whether an existing topic took the default or was given its number. */
+  private static void listFixedTopics(Admin admin) throws CommandException, InterruptedException {
+    List<String> few =
+        await(admin.describeTopics(await(admin.listTopics().names())).allTopicNames())
+            .values()
+            .stream()
+            .filter(one -> Topics.replicationFactor(one) < DefaultReplicationFactor.PREFERRED)
+            .map(TopicDescription::name)
+            .sorted()
+            .toList();
+    if (!few.isEmpty()) {
+      System.err.printf(
+          "Existing topics with fewer than %d replicas do not gain any as the cluster grows. To let them, run:%n  tidemark topic set-replication-factor default %s%s%n",
+          DefaultReplicationFactor.PREFERRED,
+          few.getFirst().startsWith("-") ? "-- " : "",
+          String.join(" ", few));
+    }
   }
 
   /** Leaves a level alone that a later release has raised further. */

@@ -2,12 +2,13 @@ package dev.tidemark.cli.move;
 
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.metadata.CordonedBrokers;
+import dev.tidemark.metadata.ReplicaTargets;
 import dev.tidemark.plan.ClusterModel;
 import dev.tidemark.plan.Goal;
-import dev.tidemark.plan.InternalTopics;
 import dev.tidemark.plan.Plan;
 import dev.tidemark.plan.PlanLimits;
 import dev.tidemark.plan.Planner;
+import dev.tidemark.plan.TopicGrowth;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
@@ -21,7 +22,8 @@ public final class BalanceCommand extends MoveCommand {
   @Override
   protected void run(Admin admin) throws CommandException, InterruptedException {
     LiveCluster cluster = LiveCluster.fetch(admin, bootstrap.calls());
-    Map<String, Integer> factors = InternalTopics.toGrow(cluster.model(), cluster.brokerConfigs());
+    Map<String, Integer> factors =
+        TopicGrowth.due(cluster.model(), ReplicaTargets.ofInternalTopics(cluster.brokerConfigs()));
     Plan plan = Planner.plan(cluster.model(), Goal.balance(factors), options.limits());
     for (Plan.Load load : plan.loads()) {
       if (load.before().replicas() > 0

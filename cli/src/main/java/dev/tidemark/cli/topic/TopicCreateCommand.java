@@ -6,6 +6,7 @@ import dev.tidemark.cli.cluster.Topics;
 import dev.tidemark.cli.common.AdminCommand;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.env.SuggestedCommand;
+import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.CommitConfig;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -40,7 +41,8 @@ final class TopicCreateCommand extends AdminCommand {
   @Option(
       names = {"-r", "--replication-factor"},
       paramLabel = "N",
-      description = "The number of replicas. Default: the broker's default.replication.factor.")
+      description =
+          "The number of replicas. Default: the broker's default.replication.factor, and more as the cluster grows.")
   @Nullable Short replicationFactor;
 
   @Option(
@@ -107,7 +109,7 @@ final class TopicCreateCommand extends AdminCommand {
       ConfigWarnings.ofTopic(configs, replicas).forEach(System.err::println);
       ConfigWarnings.ofRetention(key -> effective.get(key).value()).forEach(System.err::println);
       if (replicationFactor == null) {
-        warnIfWeakened(replicas, minIsr);
+        warnIfWeakened(admin, replicas, minIsr);
       }
     } catch (CommandException e) {
       System.out.println("Created topic " + name + ".");
@@ -121,16 +123,19 @@ final class TopicCreateCommand extends AdminCommand {
   /**
    * The controller lowers the default replication factor to the number of brokers that it can use.
    */
-  private void warnIfWeakened(int replicas, int minIsr) throws CommandException, IOException {
+  private void warnIfWeakened(Admin admin, int replicas, int minIsr)
+      throws CommandException, IOException, InterruptedException {
     List<Node> brokers = bootstrap.calls().brokers();
     long running = brokers.stream().filter(one -> !one.isFenced()).count();
     if (brokers.size() > 1 && replicas < USUAL_REPLICAS && replicas >= running) {
+      String raise = "--brokers IDS --replication-factor " + USUAL_REPLICAS;
       System.err.printf(
-          "Warning: the replication factor is only %d, the number of running brokers%s. Once more run, raise it with '%s'.%n",
+          "Warning: the replication factor is only %d, the number of running brokers%s. Once more run, %s.%n",
           replicas,
           minIsr == replicas ? ", so any restart stops acks=all writes" : "",
-          SuggestedCommand.of(
-              "topic reassign", name, "--brokers IDS --replication-factor " + USUAL_REPLICAS));
+          ClusterFeatures.hasCurrentFormat(await(admin.describeFeatures().featureMetadata()))
+              ? "it grows to the default by itself"
+              : "raise it with '" + SuggestedCommand.of("topic reassign", name, raise) + "'");
     }
   }
 }

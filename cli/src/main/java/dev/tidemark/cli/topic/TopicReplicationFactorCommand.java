@@ -2,25 +2,29 @@ package dev.tidemark.cli.topic;
 
 import dev.tidemark.cli.cluster.Brokers;
 import dev.tidemark.cli.cluster.CommitRule;
+import dev.tidemark.cli.cluster.DefaultReplicas;
 import dev.tidemark.cli.cluster.Topics;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.move.LiveCluster;
 import dev.tidemark.cli.move.MoveCommand;
 import dev.tidemark.cli.move.Moves;
 import dev.tidemark.metadata.HealingConfig;
+import dev.tidemark.metadata.ReplicaTargets;
 import dev.tidemark.plan.Goal;
-import dev.tidemark.plan.InternalTopics;
 import dev.tidemark.plan.Plan;
 import dev.tidemark.server.diagnosis.Phrases;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.common.config.ConfigResource;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -31,8 +35,16 @@ import picocli.CommandLine.Parameters;
     name = "set-replication-factor",
     description = "Adds or removes replicas until each partition of the topics has N.")
 final class TopicReplicationFactorCommand extends MoveCommand {
-  @Parameters(index = "0", paramLabel = "N", description = "The replication factor.")
-  int factor;
+  private static final String DEFAULT = "default";
+
+  @Parameters(
+      index = "0",
+      paramLabel = "N",
+      description =
+          "The replication factor, which then stays. With 'default', the topics gain replicas by themselves as the cluster grows.")
+  String wanted = "";
+
+  private int factor;
 
   @Parameters(
       index = "1..*",
@@ -46,9 +58,10 @@ final class TopicReplicationFactorCommand extends MoveCommand {
 
   @Override
   protected void validateArguments() throws CommandException {
-    if (factor < 1 || all != names.isEmpty()) {
+    factor = wanted.matches("\\d{1,9}") ? Integer.parseInt(wanted) : 0;
+    if ((factor < 1 && !wanted.equals(DEFAULT)) || all != names.isEmpty()) {
       throw CommandException.usage(
-          "give a replication factor of 1 or more, and either topics or --all");
+          "give a replication factor of 1 or more or 'default', and either topics or --all");
     }
     for (String name : names) {
       Topics.requireName(name);
@@ -58,6 +71,10 @@ final class TopicReplicationFactorCommand extends MoveCommand {
   @Override
   protected void run(Admin admin) throws CommandException, InterruptedException {
     Topics.requireAll(admin, names);
+    if (wanted.equals(DEFAULT)) {
+      followDefault(admin);
+      return;
+    }
     LiveCluster cluster = LiveCluster.fetch(admin, bootstrap.calls());
     Map<String, Integer> factors = new TreeMap<>();
     Set<String> named = Set.copyOf(names);
@@ -68,9 +85,30 @@ final class TopicReplicationFactorCommand extends MoveCommand {
     cluster.requireCanEnd(plan);
     checkMinIsr(admin, plan);
     stopGrowth(admin, cluster, plan);
+    if (!options.dryRun) {
+      // The controller sees the choice only in a topic that moves.
+      Set<String> unmoved = new TreeSet<>(factors.keySet());
+      plan.moves().forEach(move -> unmoved.remove(move.partition().topic()));
+      DefaultReplicas.set(admin, DefaultReplicas.followers(admin, unmoved), false);
+    }
     moves(admin, Moves.Style.SUMMARY)
         .start(cluster, plan, one -> factors.containsKey(one.id().topic()))
         .awaitIfAsked();
+  }
+
+  private void followDefault(Admin admin) throws CommandException, InterruptedException {
+    if (options.waits) {
+      throw CommandException.usage(
+          "the cluster starts these moves itself, so --wait does not apply; follow them with 'tidemark topic moves'");
+    }
+    Collection<String> topics =
+        all ? await(admin.listTopics(new ListTopicsOptions().listInternal(true)).names()) : names;
+    if (!options.dryRun) {
+      DefaultReplicas.set(admin, topics, true);
+    }
+    System.out.printf(
+        "Topics that %s the default replication factor: %d. They gain replicas once there are enough brokers.%n",
+        options.dryRun ? "would follow" : "now follow", topics.size());
   }
 
   /**
@@ -119,8 +157,9 @@ final class TopicReplicationFactorCommand extends MoveCommand {
         plan.moves().stream()
             .filter(move -> move.from().size() > factor)
             .anyMatch(move ->
-                InternalTopics.wouldGrow(
-                    move.partition().topic(), factor, cluster.brokerConfigs()));
+                factor
+                    < ReplicaTargets.ofInternalTopics(cluster.brokerConfigs())
+                        .getOrDefault(move.partition().topic(), 0));
     if (wouldGrow && Moves.isUpgraded(admin)) {
       String key = HealingConfig.GROW_INTERNAL_TOPICS;
       if (!options.dryRun) {

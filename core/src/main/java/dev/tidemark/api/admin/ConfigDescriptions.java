@@ -6,6 +6,7 @@ import dev.tidemark.config.ConfigDefinition;
 import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.metadata.BrokerKeys;
 import dev.tidemark.metadata.ConfigRules;
+import dev.tidemark.metadata.DefaultReplicaMarks;
 import dev.tidemark.metadata.DynamicOnlyKeys;
 import dev.tidemark.metadata.EffectiveConfigs;
 import dev.tidemark.metadata.EffectiveConfigs.Level;
@@ -88,6 +89,11 @@ public final class ConfigDescriptions {
       }
       String fallback = ConfigDescription.defaultOf(key);
       all.add(new ConfigDescription(key, levels, fallback, false).describe(detail));
+    }
+    if (DefaultReplicaMarks.contains(view.image(), view.image().topics().getTopic(topic).id())) {
+      all.add(
+          new ConfigDescription(DefaultReplicaMarks.REPORTED_KEY, List.of(), "true", true)
+              .describe(detail));
     }
     return all;
   }

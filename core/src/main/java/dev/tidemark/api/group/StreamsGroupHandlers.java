@@ -120,9 +120,7 @@ public final class StreamsGroupHandlers {
 
   private CreatableTopic withDefaults(CreatableTopic wanted) {
     CreatableTopic topic = wanted.duplicate();
-    return topic.replicationFactor() > 0
-        ? topic
-        : topic.setReplicationFactor(creation.defaultTopic(topic.name()).replicationFactor());
+    return topic.replicationFactor() > 0 ? topic : creation.withDefaultReplicas(topic);
   }
 
   private static void report(StreamsGroupHeartbeatResponseData response, List<String> problems) {

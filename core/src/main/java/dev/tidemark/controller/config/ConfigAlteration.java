@@ -5,6 +5,7 @@ import dev.tidemark.controller.election.PartitionPolicy;
 import dev.tidemark.metadata.BackupKeys;
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.ConfigRules;
+import dev.tidemark.metadata.DefaultReplicaMarks;
 import dev.tidemark.metadata.RejectedException;
 import dev.tidemark.metadata.ReplacedDirectories;
 import dev.tidemark.metadata.TidemarkTopicKeys;
@@ -14,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
@@ -139,10 +141,15 @@ public final class ConfigAlteration {
       ConfigResource resource,
       Map<String, String> current,
       Map<String, @Nullable String> proposed) {
+    Optional<Boolean> mark =
+        resource.type() == ConfigResource.Type.TOPIC
+            ? DefaultReplicaMarks.takeRequest(image, proposed)
+            : Optional.empty();
     rules.check(image, resource, current, proposed);
     List<ApiMessageAndVersion> records = new ArrayList<>();
     if (resource.type() == ConfigResource.Type.TOPIC) {
       TopicImage topic = image.topics().getTopic(resource.name());
+      mark.ifPresent(marked -> records.addAll(DefaultReplicaMarks.set(image, topic.id(), marked)));
       commit.onAlter(topic, current, proposed);
       links.onAlter(topic, current, proposed);
       records.addAll(

@@ -17,6 +17,7 @@ import org.apache.kafka.common.message.CreatePartitionsResponseData.CreatePartit
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
 /** Decides CreatePartitions. The partition count can only grow. */
@@ -116,7 +117,9 @@ public final class PartitionAddition {
   private List<List<Integer>> replicas(
       MetadataImage image, TopicImage topic, CreatePartitionsTopic requested, int additional) {
     int present = topic.partitions().size();
-    int factor = topic.partitions().values().iterator().next().replicas.length;
+    // A partition that is being moved has its old and its new replicas.
+    PartitionRegistration sample = topic.partitions().values().iterator().next();
+    int factor = sample.replicas.length - sample.removingReplicas.length;
     if (requested.assignments() == null) {
       return placement.place(image, present, additional, factor);
     }

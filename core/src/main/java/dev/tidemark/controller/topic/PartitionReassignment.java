@@ -5,11 +5,16 @@ import dev.tidemark.controller.election.ElectionContext;
 import dev.tidemark.controller.election.MetadataDraft;
 import dev.tidemark.controller.election.PartitionChange;
 import dev.tidemark.controller.election.PartitionKey;
+import dev.tidemark.metadata.DefaultReplicaMarks;
+import dev.tidemark.metadata.MoveKeys;
 import dev.tidemark.metadata.RejectedException;
+import dev.tidemark.protocol.field.PrivateField;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
@@ -21,23 +26,31 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
+import org.apache.kafka.server.common.ApiMessageAndVersion;
 
 /**
  * Decides AlterPartitionReassignments (KIP-455). A partition keeps its old replicas until all
  * target replicas are in sync; a leader that is being removed steps down first. A request that
  * changes or cancels an ongoing reassignment starts from the original replicas. A replica that was
  * being added and is not in the new target is dropped at once or, if it leads, after stepping down.
- * Throttles are topic configs, and are not changed here.
+ * Kafka's throttles are topic configs, and are not changed here.
+ *
+ * <p>An operator who changes the number of replicas has chosen it, so the topic stops following the
+ * default. The healer's growth is told apart by {@link PrivateField#DEFAULT_GROWTH}.
  */
 public final class PartitionReassignment {
   private final MetadataDraft draft;
   private final TopicPlacement placement;
   private final boolean mayResize;
+  private final boolean isGrowth;
+  private final Set<Uuid> resizedTopics = new HashSet<>();
 
-  private PartitionReassignment(MetadataDraft draft, TopicPlacement placement, boolean mayResize) {
+  private PartitionReassignment(
+      MetadataDraft draft, TopicPlacement placement, boolean mayResize, boolean isGrowth) {
     this.draft = draft;
     this.placement = placement;
     this.mayResize = mayResize;
+    this.isGrowth = isGrowth;
   }
 
   public static Decision<AlterPartitionReassignmentsResponseData> decide(
@@ -47,7 +60,9 @@ public final class PartitionReassignment {
       AlterPartitionReassignmentsRequestData request) {
     MetadataDraft draft = context.draft(image);
     boolean mayResize = request.allowReplicationFactorChange();
-    PartitionReassignment reassignment = new PartitionReassignment(draft, placement, mayResize);
+    PartitionReassignment reassignment =
+        new PartitionReassignment(
+            draft, placement, mayResize, PrivateField.DEFAULT_GROWTH.isIn(request));
     AlterPartitionReassignmentsResponseData response =
         new AlterPartitionReassignmentsResponseData()
             .setAllowReplicationFactorChange(mayResize)
@@ -68,7 +83,17 @@ public final class PartitionReassignment {
       }
       response.responses().add(result);
     }
+    long bytesPerSecond = PrivateField.DEFAULT_GROWTH.longIn(request, 0);
+    if (bytesPerSecond > 0
+        && !reassignment.resizedTopics.isEmpty()
+        && !MoveKeys.hasThrottle(image)) {
+      reassignment.add(MoveKeys.throttleRecord(bytesPerSecond));
+    }
     return draft.decision(response);
+  }
+
+  private void add(ApiMessageAndVersion record) {
+    draft.add(record.message(), record.version());
   }
 
   private void reassign(String topicName, ReassignablePartition requested) {
@@ -98,7 +123,20 @@ public final class PartitionReassignment {
     } else {
       checkTarget(name, target, originals);
     }
+    if (isGrowth
+        && !Topic.isInternal(topicName)
+        && !DefaultReplicaMarks.contains(draft.image(), topic.id())) {
+      throw new RejectedException(
+          Errors.INVALID_REPLICATION_FACTOR,
+          "An operator has chosen the replication factor of " + topicName + " meanwhile.");
+    }
     move(new PartitionKey(topic.id(), requested.partitionIndex()), name, state, originals, target);
+    boolean resizes =
+        requested.replicas() != null
+            && target.size() != state.replicas.length - state.removingReplicas.length;
+    if (resizes && resizedTopics.add(topic.id()) && !isGrowth) {
+      DefaultReplicaMarks.set(draft.image(), topic.id(), false).forEach(this::add);
+    }
   }
 
   static boolean isReassigning(PartitionRegistration state) {

@@ -7,14 +7,19 @@ import dev.tidemark.controller.decision.Decision;
 import dev.tidemark.controller.election.PartitionPolicy;
 import dev.tidemark.env.Randomness;
 import dev.tidemark.metadata.ConfigRules;
+import dev.tidemark.metadata.DefaultReplicaMarks;
+import dev.tidemark.metadata.DefaultReplicationFactor;
 import dev.tidemark.metadata.EffectiveConfigs;
 import dev.tidemark.metadata.RandomIds;
 import dev.tidemark.metadata.RejectedException;
+import dev.tidemark.metadata.ReplicaTargets;
+import dev.tidemark.metadata.SchemasTopic;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
@@ -85,7 +90,7 @@ public final class TopicCreation {
         if (topic.replicationFactor() == -1
             && topic.assignments().isEmpty()
             && !request.validateOnly()) {
-          placement.onDefaultUsed(topic.name(), created.replicationFactor);
+          placement.onDefaultUsed(image, topic.name(), created.replicationFactor);
         }
         response.topics().add(created.result(image, configs, topic));
       } catch (RejectedException e) {
@@ -151,7 +156,11 @@ public final class TopicCreation {
   }
 
   private Created create(MetadataImage image, CreatableTopic topic) {
-    Map<String, String> own = ownConfigs(image, topic);
+    Map<String, String> own = givenConfigs(topic);
+    Optional<Boolean> requestedMark = DefaultReplicaMarks.takeRequest(image, own);
+    if (!own.isEmpty()) {
+      ConfigRules.checkTopicValues(image, own);
+    }
     List<List<Integer>> replicas =
         topic.assignments().isEmpty() ? automatic(image, topic) : manual(image, topic);
     new CommitConfigRules(image, new PartitionPolicy(configs))
@@ -167,7 +176,24 @@ public final class TopicCreation {
     for (int partition = 0; partition < replicas.size(); partition++) {
       records.add(placement.partitionRecord(image, topicId, partition, replicas.get(partition), 0));
     }
+    records.addAll(
+        DefaultReplicaMarks.set(
+            image, topicId, requestedMark.orElse(takesDefault(image, topic, own))));
     return new Created(topicId, replicas.size(), replicas.get(0).size(), own, records);
+  }
+
+  /**
+   * The registry and the client library ask for three replicas, or as many as there are brokers,
+   * whatever default.replication.factor is. No user has chosen that number either.
+   */
+  private static boolean takesDefault(
+      MetadataImage image, CreatableTopic topic, Map<String, String> own) {
+    if (topic.replicationFactor() == -1) {
+      return topic.assignments().isEmpty();
+    }
+    return (topic.name().equals(ReplicaTargets.FENCES_TOPIC)
+            || (topic.name().equals(SchemasTopic.NAME) && SchemasTopic.isManaged(own)))
+        && topic.replicationFactor() >= DefaultReplicationFactor.of(image);
   }
 
   private Uuid freeId(MetadataImage image) {
@@ -178,7 +204,7 @@ public final class TopicCreation {
     return id;
   }
 
-  private static Map<String, String> ownConfigs(MetadataImage image, CreatableTopic topic) {
+  private static Map<String, String> givenConfigs(CreatableTopic topic) {
     Map<String, String> own = new TreeMap<>();
     for (CreatableTopicConfig config : topic.configs()) {
       if (config.value() == null) {
@@ -186,9 +212,6 @@ public final class TopicCreation {
             Errors.INVALID_CONFIG, "Null value not supported for topic configs: " + config.name());
       }
       own.put(config.name(), config.value());
-    }
-    if (!own.isEmpty()) {
-      ConfigRules.checkTopicValues(image, own);
     }
     return own;
   }

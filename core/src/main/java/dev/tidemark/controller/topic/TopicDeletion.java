@@ -1,6 +1,7 @@
 package dev.tidemark.controller.topic;
 
 import dev.tidemark.controller.decision.Decision;
+import dev.tidemark.metadata.DefaultReplicaMarks;
 import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.metadata.RejectedException;
 import dev.tidemark.protocol.TopicLink;
@@ -59,6 +60,7 @@ public final class TopicDeletion {
         }
         records.add(
             new ApiMessageAndVersion(new RemoveTopicRecord().setTopicId(topic.id()), (short) 0));
+        records.addAll(DefaultReplicaMarks.set(image, topic.id(), false));
         records.addAll(excludeFromLink(image, topic.name()));
         result.setName(topic.name()).setTopicId(topic.id());
       } catch (RejectedException e) {

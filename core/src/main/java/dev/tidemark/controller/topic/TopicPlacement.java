@@ -62,9 +62,9 @@ public final class TopicPlacement {
   }
 
   /** Warns if a new topic's default replication factor was lowered for lack of brokers. */
-  void onDefaultUsed(String topic, int replicas) {
+  void onDefaultUsed(MetadataImage image, String topic, int replicas) {
     if (defaultReplicationFactor.isEmpty()) {
-      DefaultReplicationFactor.warnIfLowered(topic, replicas, properties);
+      DefaultReplicationFactor.warnIfLowered(image, topic, replicas, properties);
     }
   }
 

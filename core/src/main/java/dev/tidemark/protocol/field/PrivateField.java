@@ -181,6 +181,12 @@ public enum PrivateField {
       "BrokerHeartbeatRequest BrokerHeartbeatResponse",
       "int64 milliseconds",
       "The broker's wall clock. The response has the median of all nodes' clocks, if the controller knows another node's."),
+  DEFAULT_GROWTH(
+      10_190,
+      Release.SIXTH,
+      "AlterPartitionReassignmentsRequest",
+      "int64",
+      "The request raises topics to their default replication factor, and no operator chose that number. The value is the throttle in bytes per second, or 0 if the brokers have one."),
   RENEW_LEADERSHIP(
       10_000,
       Release.FIRST,

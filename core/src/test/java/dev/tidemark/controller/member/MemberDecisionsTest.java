@@ -63,10 +63,10 @@ class MemberDecisionsTest {
   @Test
   void internalTopicsGrowUnlessThatIsTurnedOff() {
     admit(2, NONE, "");
-    assertThat(HealingConfig.of(image, Map.of()).growsInternalTopics()).isTrue();
+    assertThat(HealingConfig.growsInternalTopics(image, Map.of()).orElse(false)).isTrue();
     configure("", HealingConfig.GROW_INTERNAL_TOPICS, "false");
     admit(3, NONE, "");
-    assertThat(HealingConfig.of(image, Map.of()).growsInternalTopics()).isFalse();
+    assertThat(HealingConfig.growsInternalTopics(image, Map.of()).orElse(false)).isFalse();
   }
 
   @Test
@@ -78,7 +78,7 @@ class MemberDecisionsTest {
     assertThat(admit(2, 2, "2").error()).isEqualTo(Errors.NONE);
 
     assertThat(Member.find(image, 2).controllerAddress().host()).isEqualTo("host2");
-    assertThat(HealingConfig.of(image, Map.of()).growsInternalTopics()).isFalse();
+    assertThat(HealingConfig.growsInternalTopics(image, Map.of()).orElse(false)).isFalse();
   }
 
   @Test

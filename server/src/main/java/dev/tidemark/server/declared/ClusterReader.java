@@ -1,6 +1,7 @@
 package dev.tidemark.server.declared;
 
 import dev.tidemark.metadata.CommitConfig;
+import dev.tidemark.metadata.DefaultReplicaMarks;
 import dev.tidemark.metadata.SchemasTopic;
 import dev.tidemark.protocol.TopicLink;
 import java.util.Collection;
@@ -50,7 +51,11 @@ public final class ClusterReader implements ClusterView {
       Map<String, String> configs,
       Map<String, String> effective,
       boolean isMirror,
-      boolean mayDelete) {}
+      boolean mayDelete) {
+    boolean followsDefaultReplicas() {
+      return effective.containsKey(DefaultReplicaMarks.REPORTED);
+    }
+  }
 
   public ClusterReader(Admin admin) {
     this.admin = admin;
@@ -75,7 +80,9 @@ public final class ClusterReader implements ClusterView {
                       topics.put(
                           name,
                           new DeclaredTopic(
-                              one.partitions(), one.replicationFactor(), one.configs())));
+                              one.partitions(),
+                              one.followsDefaultReplicas() ? null : one.replicationFactor(),
+                              one.configs())));
         }
         sections.add(kind.section());
       } catch (DeclarationException e) {

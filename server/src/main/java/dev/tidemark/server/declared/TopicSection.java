@@ -1,12 +1,17 @@
 package dev.tidemark.server.declared;
 
 import dev.tidemark.env.SuggestedCommand;
+import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.CommitConfig;
+import dev.tidemark.metadata.DefaultReplicaMarks;
+import dev.tidemark.metadata.DefaultReplicationFactor;
 import dev.tidemark.server.declared.Change.Action;
 import dev.tidemark.server.declared.ClusterReader.ExistingTopic;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +37,7 @@ final class TopicSection implements Section {
   private final List<NewTopic> created = new ArrayList<>();
   private final Map<String, NewPartitions> grown = new LinkedHashMap<>();
   private final Map<ConfigResource, Collection<AlterConfigOp>> configured = new LinkedHashMap<>();
+  private final Set<String> fitted = new HashSet<>();
   private final List<String> deleted = new ArrayList<>();
 
   TopicSection(Map<String, DeclaredTopic> declared, ClusterView cluster, Difference difference)
@@ -59,6 +65,9 @@ final class TopicSection implements Section {
     Optional<Short> replicas =
         Optional.ofNullable(topic.replicationFactor()).map(Integer::shortValue);
     created.add(new NewTopic(name, partitions, replicas).configs(topic.configs()));
+    if (topic.mayGrow()) {
+      fitted.add(name);
+    }
     List<String> details = new ArrayList<>();
     partitions.ifPresent(count -> details.add(DeclarationFile.PARTITIONS + " " + count));
     replicas.ifPresent(count -> details.add(DeclarationFile.REPLICATION_FACTOR + " " + count));
@@ -88,7 +97,24 @@ final class TopicSection implements Section {
                   found.replicationFactor(),
                   replicas,
                   SuggestedCommand.of("topic set-replication-factor " + replicas, name, "")));
+    } else if (topic.replicationFactor() != null
+        && replicas < DefaultReplicationFactor.PREFERRED
+        && !topic.mayGrow()
+        && found.followsDefaultReplicas()) {
+      keepReplicas(name, replicas);
     }
+  }
+
+  /** The topic would otherwise grow away from the file. */
+  private void keepReplicas(String name, int replicas) {
+    configured
+        .computeIfAbsent(ClusterReader.resource(name), resource -> new ArrayList<>())
+        .add(
+            new AlterConfigOp(
+                new ConfigEntry(DefaultReplicaMarks.REQUESTED, "false"), AlterConfigOp.OpType.SET));
+    String detail =
+        "%s %d by default -> %d".formatted(DeclarationFile.REPLICATION_FACTOR, replicas, replicas);
+    difference.changes.add(Change.of(Action.CHANGE, Kind.TOPICS, name, detail));
   }
 
   private void compareConfigs(String name, Map<String, String> configs, ExistingTopic found) {
@@ -175,6 +201,17 @@ final class TopicSection implements Section {
 
   private void create(Admin admin, Problems problems, boolean validateOnly)
       throws DeclarationException, InterruptedException {
+    if (!fitted.isEmpty()
+        && ClusterFeatures.hasCurrentFormat(
+            AdminCalls.await(admin.describeFeatures().featureMetadata(), "list the features"))) {
+      for (NewTopic topic : created) {
+        if (fitted.contains(topic.name())) {
+          Map<String, String> configs = new HashMap<>(topic.configs());
+          configs.put(DefaultReplicaMarks.REQUESTED, "true");
+          topic.configs(configs);
+        }
+      }
+    }
     AdminCalls.inBatches(
         created,
         one -> 1 + Math.max(1, one.numPartitions()) + one.configs().size(),

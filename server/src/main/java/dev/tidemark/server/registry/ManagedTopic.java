@@ -1,6 +1,7 @@
 package dev.tidemark.server.registry;
 
 import dev.tidemark.metadata.ClusterFeatures;
+import dev.tidemark.metadata.DefaultReplicationFactor;
 import dev.tidemark.metadata.EffectiveConfigs;
 import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.metadata.SchemasTopic;
@@ -31,7 +32,6 @@ import org.apache.kafka.image.TopicImage;
 /** Finds and creates {@code _schemas}, and decides whether this registry may write to it. */
 record ManagedTopic(LocalBroker local, Caller self) {
   private static final String NAME = SchemasTopic.NAME;
-  private static final int MAX_REPLICAS = 3;
   private static final int ALTER_CONFIGS_VERSION = 1;
 
   /** A schema of the largest size may grow sixfold when its record escapes it. */
@@ -103,7 +103,7 @@ record ManagedTopic(LocalBroker local, Caller self) {
   }
 
   private void create(MetadataImage image, Deadline deadline) throws IOException {
-    short replicas = (short) Math.min(MAX_REPLICAS, image.cluster().brokers().size());
+    short replicas = (short) DefaultReplicationFactor.of(image);
     CreatableTopic topic =
         new CreatableTopic().setName(NAME).setNumPartitions(1).setReplicationFactor(replicas);
     Map.<String, Object>of(
@@ -116,7 +116,7 @@ record ManagedTopic(LocalBroker local, Caller self) {
             TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
             MAX_BATCH_BYTES,
             TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG,
-            replicas == MAX_REPLICAS ? 2 : 1,
+            2, // capped by the number of replicas, which may grow
             TopicConfig.SEGMENT_BYTES_CONFIG,
             SEGMENT_BYTES,
             TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG,

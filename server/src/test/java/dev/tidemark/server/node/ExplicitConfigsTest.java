@@ -2,6 +2,8 @@ package dev.tidemark.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.metadata.ClusterFeatures;
+import dev.tidemark.metadata.MetadataBootstrap;
 import dev.tidemark.testing.FreePorts;
 import dev.tidemark.testing.LogLines;
 import java.nio.file.Path;
@@ -9,7 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,7 +30,7 @@ class ExplicitConfigsTest {
   }
 
   @Test
-  void aLoweredDefaultReplicationFactorIsLogged() throws Exception {
+  void aLoweredDefaultReplicationFactorIsLoggedIfTheTopicWillNotGrow() throws Exception {
     BrokerProcess broker =
         BrokerProcess.start(
             Map.of(
@@ -43,6 +47,18 @@ class ExplicitConfigsTest {
             true);
     try (LogLines log = new LogLines();
         Admin admin = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + broker.port()))) {
+      admin
+          .createTopics(List.of(new NewTopic("grows", Optional.of(1), Optional.empty())))
+          .all()
+          .get();
+      var downgrade =
+          new FeatureUpdate(
+              ClusterFeatures.UPGRADED_FORMAT_LEVEL, FeatureUpdate.UpgradeType.SAFE_DOWNGRADE);
+      admin
+          .updateFeatures(
+              Map.of(MetadataBootstrap.TIDEMARK_FEATURE, downgrade), new UpdateFeaturesOptions())
+          .all()
+          .get();
       NewTopic lowered = new NewTopic("lowered", Optional.of(1), Optional.empty());
       admin.createTopics(List.of(lowered, new NewTopic("explicit", 1, (short) 1))).all().get();
 

@@ -7,7 +7,10 @@ import dev.tidemark.cli.backup.transfer.ClusterException;
 import dev.tidemark.cli.backup.transfer.Leaders;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.TextTable;
+import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.CommitConfig;
+import dev.tidemark.metadata.DefaultReplicaMarks;
+import dev.tidemark.metadata.DefaultReplicationFactor;
 import dev.tidemark.protocol.field.RestoreField;
 import dev.tidemark.server.diagnosis.Phrases;
 import dev.tidemark.server.link.TopicFacts;
@@ -74,14 +77,24 @@ public record OnlineRestore(
             plan.restored(),
             (topic, found) -> TopicClaims.restoreIdOf(found).equals(topic.restoreId()));
     Map<ConfigResource, List<AlterConfigOp>> changes = new HashMap<>();
+    boolean hasMarks =
+        ClusterFeatures.hasCurrentFormat(
+            cluster.retries.call(
+                "list the features",
+                () -> cluster.admin.describeFeatures().featureMetadata().get()));
     for (int i = 0; i < claimed.size(); i++) {
       TopicState state = plan.topics().get(i);
       TopicFacts found = claimed.get(i);
-      changes.put(
-          state.topic().resource(),
-          ClusterAccess.setting(RestoredConfigs.beforeRecords(state, found.configs())));
+      Map<String, String> configs =
+          new HashMap<>(RestoredConfigs.beforeRecords(state, found.configs()));
+      int reached = found.replicationFactor();
+      if (hasMarks && options.followsDefaultReplicas(state.topic(), plan.brokers())) {
+        configs.put(DefaultReplicaMarks.REQUESTED, "true");
+        reached = Math.max(reached, DefaultReplicationFactor.PREFERRED);
+      }
+      changes.put(state.topic().resource(), ClusterAccess.setting(configs));
       int wanted = options.replicasOf(state.topic(), Integer.MAX_VALUE);
-      if (found.replicationFactor() < wanted) {
+      if (reached < wanted) {
         System.err.printf(
             "Warning: %s has the replication factor %d. With enough brokers, run 'tidemark topic set-replication-factor %d %s%s'.%n",
             found.name(), found.replicationFactor(), wanted, found.name(), options.connection());

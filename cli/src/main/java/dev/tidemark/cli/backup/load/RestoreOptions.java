@@ -1,6 +1,8 @@
 package dev.tidemark.cli.backup.load;
 
 import dev.tidemark.cli.common.CommandText;
+import dev.tidemark.metadata.DefaultReplicaMarks;
+import dev.tidemark.metadata.DefaultReplicationFactor;
 import java.util.Collection;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,17 @@ public record RestoreOptions(
     return replicationFactor != null
         ? replicationFactor
         : Math.min(brokers, topic.saved().replicationFactor());
+  }
+
+  /**
+   * Whether the topic is to follow the default replication factor: it did before, or it gets fewer
+   * replicas than it had, and than is usual, only for lack of brokers.
+   */
+  boolean followsDefaultReplicas(RestoredTopic topic, int brokers) {
+    return replicationFactor == null
+        && (topic.saved().defaults().containsKey(DefaultReplicaMarks.REPORTED)
+            || (brokers < DefaultReplicationFactor.PREFERRED
+                && topic.saved().replicationFactor() >= DefaultReplicationFactor.PREFERRED));
   }
 
   /** The command that gives the groups their offsets in a topic that has been restored. */

@@ -2,6 +2,7 @@ package dev.tidemark.cli.backup.load;
 
 import dev.tidemark.cli.backup.store.SavedTopic;
 import dev.tidemark.metadata.CommitConfig;
+import dev.tidemark.metadata.DefaultReplicaMarks;
 import dev.tidemark.protocol.field.RestoreField;
 import dev.tidemark.server.link.TopicFacts;
 import java.util.Map;
@@ -43,6 +44,7 @@ final class RestoredConfigs {
   static Map<String, String> beforeRecords(TopicState state, Map<String, String> effective) {
     SavedTopic saved = state.topic().saved();
     Map<String, String> changes = new TreeMap<>(saved.defaults());
+    changes.remove(DefaultReplicaMarks.REPORTED);
     changes.entrySet().removeAll(effective.entrySet());
     changes.putAll(RestoredTiering.configsOf(saved));
     changes.keySet().removeIf(state::hasSettled);

@@ -9,6 +9,7 @@ import dev.tidemark.cli.backup.store.ChunkWriter;
 import dev.tidemark.cli.backup.store.DamagedFileException;
 import dev.tidemark.cli.backup.store.SavedTopic;
 import dev.tidemark.cli.backup.transfer.Progress;
+import dev.tidemark.metadata.DefaultReplicaMarks;
 import dev.tidemark.protocol.field.RestoreField;
 import dev.tidemark.server.link.TopicFacts;
 import java.io.IOException;
@@ -174,6 +175,9 @@ final class TopicCopy implements CopiedTopic, AutoCloseable {
     defaults
         .keySet()
         .removeIf(key -> configs.containsKey(key) || !SavedTopic.KEPT_DEFAULTS.contains(key));
+    if (topic.configs().containsKey(DefaultReplicaMarks.REPORTED)) {
+      defaults.put(DefaultReplicaMarks.REPORTED, "true");
+    }
     return new SavedTopic(
         topic.name(),
         topic.id().toString(),

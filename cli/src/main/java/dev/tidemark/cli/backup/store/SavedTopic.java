@@ -1,5 +1,6 @@
 package dev.tidemark.cli.backup.store;
 
+import dev.tidemark.metadata.DefaultReplicaMarks;
 import dev.tidemark.server.diagnosis.Phrases;
 import java.util.Collection;
 import java.util.List;
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param generation the one that has read it, at {@code savedMs}
  * @param deletedMs when a backup first found the topic deleted, or 0
  * @param configs those that were set on the topic
- * @param defaults those of {@link #KEPT_DEFAULTS} that were not
+ * @param defaults those of {@link #KEPT_DEFAULTS} that were not, and {@link
+ *     DefaultReplicaMarks#REPORTED} if the topic had it
  */
 public record SavedTopic(
     String name,
