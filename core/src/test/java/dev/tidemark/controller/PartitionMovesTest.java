@@ -3,11 +3,16 @@ package dev.tidemark.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.controller.topic.OngoingReassignments;
+import dev.tidemark.metadata.DefaultReplicaMarks;
+import dev.tidemark.metadata.MoveKeys;
 import dev.tidemark.protocol.AdminRequests;
+import dev.tidemark.protocol.field.PrivateField;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
+import org.apache.kafka.common.message.CreatePartitionsResponseData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -69,6 +74,52 @@ class PartitionMovesTest {
     assertThat(cluster.isr("t")).containsExactly(1, 2);
     assertThat(cluster.partition("t").leader).isEqualTo(1);
     assertThat(cluster.partition("t").directory(3)).isEqualTo(ControlledCluster.directoryId(3));
+  }
+
+  private void followDefault() {
+    assertThat(
+            cluster.setConfig(
+                ConfigResource.Type.TOPIC, "t", DefaultReplicaMarks.REQUESTED, "true"))
+        .isEqualTo(Errors.NONE);
+  }
+
+  private boolean followsDefault() {
+    return DefaultReplicaMarks.contains(cluster.view.image(), cluster.topicId("t"));
+  }
+
+  private Errors grow(Integer... target) {
+    var request = AdminRequests.reassign("t", 0, List.of(target));
+    PrivateField.DEFAULT_GROWTH.putLong(request, 1_000);
+    CapturedReply<AlterPartitionReassignmentsResponseData> reply = new CapturedReply<>();
+    cluster.controller.alterPartitionReassignments(request, reply);
+    cluster.data.runAll();
+    return Errors.forCode(reply.get().responses().get(0).partitions().get(0).errorCode());
+  }
+
+  @Test
+  void growthIsThrottledAndOnlyAnotherNumberOfReplicasEndsIt() {
+    followDefault();
+    assertThat(grow(1, 2, 3)).isEqualTo(Errors.NONE);
+    assertThat(MoveKeys.bytesPerSecond(cluster.view.image(), Map.of())).isEqualTo(1_000);
+    assertThat(move(1, 2, 4)).isEqualTo(Errors.NONE);
+    assertThat(cancel()).isEqualTo(Errors.NONE);
+    assertThat(followsDefault()).isTrue();
+
+    assertThat(move(1)).isEqualTo(Errors.NONE);
+
+    assertThat(followsDefault()).isFalse();
+    assertThat(grow(1, 2, 3)).isEqualTo(Errors.INVALID_REPLICATION_FACTOR);
+  }
+
+  @Test
+  void aPartitionThatIsAddedDuringAMoveDoesNotCountTheLeavingReplicas() {
+    move(1, 3);
+    CapturedReply<CreatePartitionsResponseData> reply = new CapturedReply<>();
+
+    cluster.controller.createPartitions(AdminRequests.createPartitions("t", 2), reply);
+    cluster.data.runAll();
+
+    assertThat(cluster.partition("t", 1).replicas).hasSize(2);
   }
 
   /** KAFKA-15665. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.cli.common.ExitCodes;
 import dev.tidemark.metadata.CommitConfig;
+import dev.tidemark.metadata.DefaultReplicaMarks;
 import dev.tidemark.server.link.GroupOffsets;
 import dev.tidemark.server.link.TopicFacts;
 import dev.tidemark.testing.Await;
@@ -266,7 +267,9 @@ class OnlineRestoreTest extends WithBackedUpCluster {
     start(1, Map.of());
 
     assertThat(restore("").requireSuccess().err())
-        .contains("set-replication-factor 3 t", "tidemark.commit.slack");
+        .contains("tidemark.commit.slack")
+        .doesNotContain("set-replication-factor");
+    assertThat(cluster.describe("t").configs()).containsKey(DefaultReplicaMarks.REPORTED);
 
     cluster.write("t", List.of("c")); // with the producer id and sequence of "a"
     assertThat(cluster.read("t")).hasSize(3).containsAll(records);

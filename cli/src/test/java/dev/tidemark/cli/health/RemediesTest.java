@@ -61,9 +61,10 @@ class RemediesTest {
     nodes
         .config(1)
         .put("replica.selector.class", "org.apache.kafka.common.replica.RackAwareReplicaSelector");
+    nodes.config(1).put("tidemark.internal.topics.grow.enable", "false");
     nodes.start(1);
     run(
-        "topic create orders --config unclean.leader.election.enable=true --config min.insync.replicas=1 --config flush.messages=1000");
+        "topic create orders -r 1 --config unclean.leader.election.enable=true --config min.insync.replicas=1 --config flush.messages=1000");
     remedies.cure("unclean-election-enabled", "config set");
     remedies.cure("not-synced", "config set");
     remedies.cure("unbounded-staleness", "config set");

@@ -112,7 +112,7 @@ class DefaultReplicasTest {
     awaitReplicas(1, "explicit", "pinned", "declared", "restored-once", "restored-explicit");
     run("apply --fail-on-drift " + exported);
     assertThat(run("config describe --topic " + FenceTopic.NAME).out())
-        .containsPattern("min.insync.replicas +2");
+        .contains("min.insync.replicas=2");
   }
 
   @Test
