@@ -70,7 +70,7 @@ class ModulesTest {
       move:        common cluster
       broker:      common cluster move quorum
       config:      common cluster
-      feature:     common
+      feature:     common cluster
       group:       common cluster
       link:        common
       schema:      common dev
