@@ -40,6 +40,15 @@ class DockerTest(unittest.TestCase):
         shared = [one for one in (data, *data.rglob("*")) if one.stat().st_mode & 0o027]
         self.assertEqual(shared, [], "only the node's user and group may read its data")
 
+    def test_an_empty_directory_of_the_host_is_not_formatted(self) -> None:
+        sh("mkdir -m 777 mount-point")
+        for path in ("/var/lib/tidemark", "/var/lib/tidemark/data"):
+            run = f"docker run --rm -v {WORK}/mount-point:{path}"
+            self.assertIn(
+                "missing disk",
+                sh(f"{run} -e TIDEMARK_FORMAT=true tidemark", fails=True),
+            )
+
     def test_options_go_to_the_server_and_files_to_format(self) -> None:
         for words in ("--help", "server --help", "tidemark server --config=x --help"):
             self.assertIn(

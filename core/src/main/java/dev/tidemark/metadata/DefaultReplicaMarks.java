@@ -46,12 +46,16 @@ public final class DefaultReplicaMarks {
 
   private DefaultReplicaMarks() {}
 
+  /** False while the feature level is lowered, so that no backup then records a mark. */
   public static boolean contains(MetadataImage image, Uuid topicId) {
-    return marks(image).containsKey(topicId.toString());
+    return ClusterFeatures.hasCurrentFormat(image) && marks(image).containsKey(topicId.toString());
   }
 
   /** The marked topics, in no order. */
   public static List<TopicImage> topics(MetadataImage image) {
+    if (!ClusterFeatures.hasCurrentFormat(image)) {
+      return List.of();
+    }
     return marks(image).keySet().stream()
         .map(id -> image.topics().getTopic(Uuid.fromString(id)))
         .filter(Objects::nonNull)
@@ -67,7 +71,7 @@ public final class DefaultReplicaMarks {
    * operator's reassignment, so none is set while a node may return to it.
    */
   public static List<ApiMessageAndVersion> set(MetadataImage image, Uuid topicId, boolean marked) {
-    if (marked == contains(image, topicId)
+    if (marked == marks(image).containsKey(topicId.toString())
         || (marked && !ClusterFeatures.hasCurrentFormat(image))) {
       return List.of();
     }
