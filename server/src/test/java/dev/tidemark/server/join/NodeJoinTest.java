@@ -123,6 +123,7 @@ class NodeJoinTest {
     try (Admin admin = Admin.create(client(1));
         var producer =
             new KafkaProducer<>(client(1), new StringSerializer(), new StringSerializer())) {
+      admin.createTopics(List.of(new NewTopic("t", 1, (short) 1))).all().get();
       var record = new ProducerRecord<String, String>("t", "x");
       AtomicLong written = new AtomicLong(producer.send(record).get().offset());
       Future<List<Integer>> growth =
