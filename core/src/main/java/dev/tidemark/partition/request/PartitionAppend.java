@@ -53,12 +53,14 @@ final class PartitionAppend implements WaitingAcknowledgement {
   private final Shard shard;
   private final Partitions partitions;
   private final RejectedSequences sequences;
+  private final FirstAppends firstAppends;
   private final ProduceBatch batch;
   private final AppendListener listener;
   private final PartitionProduceResponse result;
   private final int recordsAt;
   private Runnable ifUnacknowledged = () -> {};
   private boolean awaitsAck;
+  private boolean isFlushing;
   private boolean isWaiting;
   private boolean reported;
 
@@ -66,11 +68,13 @@ final class PartitionAppend implements WaitingAcknowledgement {
       Shard shard,
       Partitions partitions,
       RejectedSequences sequences,
+      FirstAppends firstAppends,
       ProduceBatch batch,
       AppendListener listener) {
     this.shard = shard;
     this.partitions = partitions;
     this.sequences = sequences;
+    this.firstAppends = firstAppends;
     this.batch = batch;
     this.listener = listener;
     this.result = new PartitionProduceResponse().setIndex(batch.partition());
@@ -80,7 +84,12 @@ final class PartitionAppend implements WaitingAcknowledgement {
   void start() {
     Failures.runOrUndo(
         () -> {
-          if (!awaitProof() && checkAndAppend()) {
+          if (awaitProof() || !checkAndAppend()) {
+            return;
+          }
+          if (isFlushing && firstAppends.endsEvent()) {
+            shard.execute(this::report); // the request's next batch waits for this result
+          } else {
             report();
           }
         },
@@ -284,6 +293,7 @@ final class PartitionAppend implements WaitingAcknowledgement {
       AppendResult appended =
           batch.options().waitsForIsr() ? leader.appendWithAcksAll(valid) : leader.append(valid);
       listener.onMayBeWritten();
+      isFlushing = leader.log().syncs().isFlushing();
       result
           .setBaseOffset(appended.baseOffset())
           .setLogAppendTimeMs(appended.logAppendTimeMs())

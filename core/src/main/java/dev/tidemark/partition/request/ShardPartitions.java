@@ -38,6 +38,7 @@ public final class ShardPartitions {
   private final Partitions partitions;
   private final RemoteAppends remoteAppends;
   private final RejectedSequences sequences;
+  private final FirstAppends firstAppends = new FirstAppends();
   private final ConsumerReads reads;
   private final ReplicaFetchSessions followers;
   private final OffsetLookups offsets;
@@ -67,7 +68,7 @@ public final class ShardPartitions {
   }
 
   void append(ProduceBatch batch, AppendListener listener) {
-    new PartitionAppend(shard, partitions, sequences, batch, listener).start();
+    new PartitionAppend(shard, partitions, sequences, firstAppends, batch, listener).start();
   }
 
   RejectedSequences sequences() {

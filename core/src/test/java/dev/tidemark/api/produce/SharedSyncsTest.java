@@ -49,6 +49,10 @@ class SharedSyncsTest {
   }
 
   private SimExchange sendToEach() {
+    return broker.send(requestForEach());
+  }
+
+  private ProduceRequest requestForEach() {
     var topic = new ProduceRequestData.TopicProduceData().setName(TOPIC);
     for (int i = 0; i < partitions; i++) {
       topic
@@ -60,7 +64,7 @@ class SharedSyncsTest {
     }
     var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(30_000);
     request.topicData().add(topic);
-    return broker.send(new ProduceRequest(request, (short) 9));
+    return new ProduceRequest(request, (short) 9);
   }
 
   private static List<Errors> errorsOf(SimExchange sent) {
@@ -143,6 +147,20 @@ class SharedSyncsTest {
       assertEachHas(acknowledged, "at change " + change);
     }
     assertThat(crashes).isGreaterThan(100);
+  }
+
+  @Test
+  void theFirstWritesToManyPartitionsTakeSeveralEvents() throws IOException {
+    start(MANY);
+    int openFiles = disk.openFiles();
+
+    SimExchange sent = broker.post(requestForEach());
+    do {
+      assertThat(disk.openFiles() - openFiles).as("opened by one event").isLessThan(MANY / 4);
+      openFiles = disk.openFiles();
+    } while (broker.runNext());
+
+    assertThat(errorsOf(sent)).containsOnly(Errors.NONE);
   }
 
   @Test
