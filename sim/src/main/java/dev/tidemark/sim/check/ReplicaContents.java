@@ -307,7 +307,6 @@ final class ReplicaContents {
 
   private boolean isCoveredByRetention(long start, long end) {
     LogConfig config = log.config();
-    boolean isFull = config.retentionBytes() >= 0 && log.sizeInBytes() >= config.retentionBytes();
     NodeClock clock = node.machine().clock();
     // A clock that is far ahead excuses nothing beyond what the other brokers' clocks do.
     long nowMs = clock.isFarAhead() ? model.latestTrustedWallMs() : clock.wallMs();
@@ -318,13 +317,22 @@ final class ReplicaContents {
                 && (!config.expiresByArrival()
                     || record.timestamp() < 0
                     || model.mayHaveStayed(batch, config.retentionMs()));
-    return model.between(start, end).stream()
-        .allMatch(one ->
-            one.records().stream()
-                .allMatch(record ->
-                    record.offset() < start
-                        || record.offset() >= end
-                        || model.isRemovable(one, record)
-                        || (config.delete() && (isFull || isExpired.test(one, record)))));
+    // One pass may delete a segment for the log's size, and then the next one for its age.
+    long bytesAfter = log.sizeInBytes();
+    for (CommittedBatch one : model.between(start, end).reversed()) {
+      boolean isFull = config.retentionBytes() >= 0 && bytesAfter >= config.retentionBytes();
+      if (!one.records().stream()
+          .allMatch(record ->
+              record.offset() < start
+                  || record.offset() >= end
+                  || model.isRemovable(one, record)
+                  || (config.delete() && (isFull || isExpired.test(one, record))))) {
+        return false;
+      }
+      if (config.delete() && one.records().stream().allMatch(it -> isExpired.test(one, it))) {
+        bytesAfter += one.batch.sizeInBytes();
+      }
+    }
+    return true;
   }
 }
