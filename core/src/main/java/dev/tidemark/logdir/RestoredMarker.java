@@ -5,7 +5,8 @@ import java.io.IOException;
 
 /**
  * The file that an offline restore leaves in a log directory. The original cluster may still run,
- * so a broker that finds it makes its cluster give up the bucket of tiered storage.
+ * so a broker that finds it makes its cluster give up the bucket of tiered storage, and the
+ * producer ids of its transactional ids.
  */
 public final class RestoredMarker {
   public static final String NAME = ".restored";

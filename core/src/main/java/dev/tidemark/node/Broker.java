@@ -351,7 +351,8 @@ public final class Broker {
     if (!config.cluster().isStandalone()) {
       logDirs.forEach(logDir -> logDir.beforeRegistering(incarnation.incarnationId(), metadataEnd));
     }
-    PreviousIncarnation previous = new PreviousIncarnation(logDirs, metadataEnd, config);
+    PreviousIncarnation previous =
+        new PreviousIncarnation(logDirs, metadataEnd, !dataShards.restored().isEmpty(), config);
     data.execute(() -> join(incarnation, previous, first.clusterId(), reply));
   }
 

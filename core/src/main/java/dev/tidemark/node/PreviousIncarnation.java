@@ -5,6 +5,7 @@ import dev.tidemark.logdir.BrokerEpochFiles;
 import dev.tidemark.logdir.LogDirectory;
 import dev.tidemark.membership.BrokerLifecycle;
 import dev.tidemark.metadata.TopicConfigs;
+import dev.tidemark.protocol.field.PrivateField;
 import dev.tidemark.protocol.field.SyncedTopicsField;
 import java.util.HashSet;
 import java.util.List;
@@ -22,11 +23,15 @@ import org.apache.kafka.metadata.BrokerRegistration;
  * @param metadataEndOffset the end offset of the local metadata log before this node fetched
  *     anything
  */
-record PreviousIncarnation(List<LogDirectory> logDirs, long metadataEndOffset, BrokerConfig config)
+record PreviousIncarnation(
+    List<LogDirectory> logDirs, long metadataEndOffset, boolean isRestored, BrokerConfig config)
     implements BrokerLifecycle.History {
   @Override
   public void describe(
       BrokerRegistration previous, MetadataImage image, BrokerRegistrationRequestData request) {
+    if (isRestored) {
+      PrivateField.RESTORED.putFlag(request);
+    }
     if (config.cluster().isStandalone()) {
       // A standalone broker stores no epoch, and starts new leader epochs after every crash.
       if (logDirs.stream().allMatch(LogDirectory::cleanShutdown)) {

@@ -70,6 +70,16 @@ public final class ProducerIds {
     }
   }
 
+  /** Gives up the blocks below {@code id}, whose ids would be replaced again at their next use. */
+  void discardBelow(long id) {
+    if (block.firstProducerId() < id) {
+      block = ProducerIdsBlock.EMPTY;
+    }
+    if (spare.firstProducerId() < id) {
+      spare = ProducerIdsBlock.EMPTY;
+    }
+  }
+
   private void requestBlock() {
     if (requestInFlight) {
       return;

@@ -2,6 +2,7 @@ package dev.tidemark.transaction;
 
 import dev.tidemark.env.Shard;
 import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.metadata.RestoredProducerIds;
 import dev.tidemark.replica.LeaderProofs;
 import dev.tidemark.replica.PartitionLeader;
 import java.util.LinkedHashMap;
@@ -74,9 +75,15 @@ public final class TransactionCoordinator {
       done.accept(Result.failed(Errors.INVALID_TRANSACTION_TIMEOUT));
       return;
     }
+    long restoredEnd = RestoredProducerIds.end(context.view().image());
+    context.producerIds().discardBelow(restoredEnd);
     Transition.Rule rule =
         TransactionRules.init(
-            request.producerId(), request.producerEpoch(), timeoutMs, context.bumpsEpochs());
+            request.producerId(),
+            request.producerEpoch(),
+            timeoutMs,
+            context.bumpsEpochs(),
+            restoredEnd);
     submit(request.transactionalId(), new Operation(rule, withIdentity(done)).from(client));
   }
 

@@ -34,9 +34,10 @@ final class TransactionRules {
 
   /**
    * InitProducerId. A new producer sends -1 for the id and epoch; a recovering producer sends its
-   * current ones.
+   * current ones. A new producer gets no id below {@code restoredEnd}.
    */
-  static Rule init(long id, short epoch, int timeoutMs, boolean clusterBumpsEpochs) {
+  static Rule init(
+      long id, short epoch, int timeoutMs, boolean clusterBumpsEpochs, long restoredEnd) {
     return (current, newId, nowMs) -> {
       if (current == null) {
         return newId == NONE
@@ -56,7 +57,7 @@ final class TransactionRules {
       } else if (current.isOngoing()) {
         Transition abort = fence(current, clusterBumpsEpochs, newId, nowMs);
         return abort instanceof Write write ? new AbortFirst(write.next()) : abort;
-      } else if (!owner.isExhausted()) {
+      } else if (!owner.isExhausted() && (recovers || owner.id() >= restoredEnd)) {
         next = owner.bumped(recovers);
       } else if (newId == NONE) {
         return new NeedsProducerId();

@@ -51,20 +51,20 @@ class TransactionRulesTest {
   @Test
   void aTimeoutInTheLastEpochLetsTheProducerRecoverWithANewId() {
     TransactionRecord aborted = withNewId(TransactionRules.timeOut(open, true), open).completed(30);
-    Transition recovered = TransactionRules.init(OLD, LAST, 1000, true).decide(aborted, -1, 40);
+    Transition recovered = TransactionRules.init(OLD, LAST, 1000, true, 0).decide(aborted, -1, 40);
     assertThat(((Transition.Write) recovered).next().producer().id()).isEqualTo(NEW);
   }
 
   @Test
   void initInTheLastEpochMovesToANewIdAndItsRetryGetsTheSame() {
-    Transition.Rule init = TransactionRules.init(OLD, LAST, 1000, false);
+    Transition.Rule init = TransactionRules.init(OLD, LAST, 1000, false, 0);
     TransactionRecord first = withNewId(init, idle);
     assertThat(((Transition.Write) init.decide(first, -1, 20)).next()).isEqualTo(first);
   }
 
   @Test
   void beforeVersion2AFenceInTheLastEpochIsFollowedByANewId() {
-    Transition.Rule init = TransactionRules.init(-1, (short) -1, 1000, false);
+    Transition.Rule init = TransactionRules.init(-1, (short) -1, 1000, false, 0);
     TransactionRecord abort = ((Transition.AbortFirst) init.decide(open, -1, 20)).abort();
     assertThat(abort.producer().epoch()).isEqualTo(Short.MAX_VALUE);
     assertThat(withNewId(init, abort.completed(30)).producer().id()).isEqualTo(NEW);

@@ -10,9 +10,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 final class RewoundCluster {
   private static final long YEAR_MS = 365L * 24 * 3_600_000;
   private static final int REWINDS = 2;
+  private static final int MAX_ATTEMPTS = 300;
+  private static final long RETRY_MS = 100;
 
   /** How the cluster loses what it has issued. */
   enum Rewind {
@@ -43,6 +48,7 @@ final class RewoundCluster {
   private final SimulatedCluster cluster;
   private final SeededRandomness randomness;
   private final IssuedProducerIds issued;
+  private boolean hasTransactions;
 
   RewoundCluster(long seed, @Nullable Consumer<String> lines) throws IOException {
     this.cluster = new SimulatedCluster(seed, lines);
@@ -61,6 +67,8 @@ final class RewoundCluster {
   }
 
   List<String> run(Rewind rewind, Clocks clocks) throws IOException {
+    // Without the marker, snapshots take a transactional id's epoch back unnoticed.
+    hasTransactions = rewind != Rewind.VOLUME_SNAPSHOTS;
     setClocks(clocks == Clocks.AHEAD_BEFORE_THE_BACKUP ? YEAR_MS : 0);
     serveProducers();
     cluster.all().forEach(node -> node.machine().disk().backUp());
@@ -104,7 +112,34 @@ final class RewoundCluster {
       StoryChecks.requireEqual("the error of InitProducerId", response.errorCode(), (short) 0);
       issued.onResponse(request, response);
     }
+    if (hasTransactions) {
+      startTransactionalProducer();
+    }
     cluster.all().forEach(ClusterNode::stop);
     cluster.await("a shutdown", () -> cluster.all().stream().noneMatch(ClusterNode::isRunning));
+  }
+
+  private void startTransactionalProducer() {
+    var find =
+        new FindCoordinatorRequestData()
+            .setKey("payments")
+            .setKeyType(CoordinatorType.TRANSACTION.id());
+    var request =
+        new InitProducerIdRequestData()
+            .setTransactionalId("payments")
+            .setTransactionTimeoutMs(60_000);
+    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+      if (cluster.tryCall(1, ApiKeys.FIND_COORDINATOR, 3, find)
+              instanceof FindCoordinatorResponseData found
+          && found.errorCode() == 0
+          && cluster.tryCall(found.nodeId(), ApiKeys.INIT_PRODUCER_ID, 4, request)
+              instanceof InitProducerIdResponseData response
+          && response.errorCode() == 0) {
+        issued.onNewProducer(request, response);
+        return;
+      }
+      cluster.scheduler.runForMs(RETRY_MS);
+    }
+    throw new IllegalStateException("The transactional id got no producer id");
   }
 }

@@ -7,6 +7,7 @@ import dev.tidemark.controller.election.PartitionKey;
 import dev.tidemark.env.Probe;
 import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.RejectedException;
+import dev.tidemark.metadata.RestoredProducerIds;
 import dev.tidemark.protocol.field.PrivateField;
 import dev.tidemark.protocol.field.SyncedTopicsField;
 import java.util.HashSet;
@@ -152,6 +153,9 @@ public final class RegistrationDecision {
     }
     // This is the first record of the batch, so its offset equals the broker epoch.
     draft.add(record, draft.version().registerBrokerRecordVersion());
+    if (PrivateField.RESTORED.isIn(request)) {
+      RestoredProducerIds.coverAll(draft.image()).ifPresent(end -> draft.add(end, (short) 0));
+    }
     if (isLocal && !BrokerTransitions.electOn(draft, id)) {
       return Decision.first(draft.records(), later -> electRemaining(later, brokerEpoch));
     }

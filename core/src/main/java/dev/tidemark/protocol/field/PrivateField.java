@@ -139,6 +139,12 @@ public enum PrivateField {
       "BrokerRegistrationRequest",
       "uuid, repeated",
       "The topics that lost no records in an unclean shutdown."),
+  RESTORED(
+      10_210,
+      Release.SIXTH,
+      "BrokerRegistrationRequest",
+      "empty",
+      "The broker starts from an offline backup."),
   ADMISSION(
       10_140,
       Release.FOURTH,

@@ -1,17 +1,23 @@
 package dev.tidemark.sim.check;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 
-/** The producer ids that clients have received. Only a transactional id may get one again. */
+/**
+ * The producer ids that clients have received. Only a transactional id may get one again, in
+ * another epoch.
+ */
 public final class IssuedProducerIds {
   /** A double, as in JavaScript, holds every integer below this. */
   private static final long END_OF_EXACT_IDS = 1L << 53;
 
   private final Map<Long, Optional<String>> owners = new HashMap<>();
+  private final Set<String> epochs = new HashSet<>();
   private final Violations violations;
 
   public IssuedProducerIds(Violations violations) {
@@ -32,5 +38,16 @@ public final class IssuedProducerIds {
       violations.add(Invariant.UNIQUE_PRODUCER_IDS, "producer id %d is out of range".formatted(id));
     }
     owners.put(id, owner);
+  }
+
+  /** Like {@link #onResponse}, for a request that is known to be no retry. */
+  public void onNewProducer(
+      InitProducerIdRequestData request, InitProducerIdResponseData response) {
+    onResponse(request, response);
+    String pair =
+        "producer id %d with epoch %d".formatted(response.producerId(), response.producerEpoch());
+    if (!epochs.add(pair)) {
+      violations.add(Invariant.UNIQUE_PRODUCER_IDS, pair + " is issued twice");
+    }
   }
 }
