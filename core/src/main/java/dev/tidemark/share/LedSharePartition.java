@@ -84,7 +84,7 @@ final class LedSharePartition implements HighWatermarkListener {
       ShareSettings settings,
       Runnable onClosed) {
     this.context = context;
-    this.events = new PartitionEvents(context, leader, this::run);
+    this.events = new PartitionEvents(context, leader, this::runOutcome);
     this.group = holder.group();
     this.holder = holder;
     this.id = id;
@@ -207,6 +207,14 @@ final class LedSharePartition implements HighWatermarkListener {
         },
         e -> close(NOT_LEADER)); // the locks are gone, as after a failover
     deliverResults();
+  }
+
+  /** The end of any write or dead letter may let a read get past the offset where it stopped. */
+  private void runOutcome(Runnable step) {
+    run(() -> {
+      step.run();
+      changed = true;
+    });
   }
 
   /** Runs outside Kafka's class, because a result may start the connection's next request. */
