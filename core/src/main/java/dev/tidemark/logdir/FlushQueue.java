@@ -49,6 +49,9 @@ final class FlushQueue {
   /** How many flushes run before the next attempt to share. Used by the background queue. */
   private int untilAttempt;
 
+  /** From this length of the queue on, the next attempt is due at once. Used likewise. */
+  private int attemptAtLength = Integer.MAX_VALUE;
+
   FlushQueue(Shard shard, Directory logDir, Port port) {
     this.shard = shard;
     this.logDir = logDir;
@@ -157,15 +160,18 @@ final class FlushQueue {
   private void share(FlushTask task) {
     List<FlushTask> waiting;
     synchronized (queued) {
-      waiting = untilAttempt > 0 ? List.of() : List.copyOf(queued);
+      waiting =
+          untilAttempt > 0 && queued.size() < attemptAtLength ? List.of() : List.copyOf(queued);
       queued.remove(task);
     }
     if (waiting.isEmpty()) {
       untilAttempt = Math.max(0, untilAttempt - 1);
     } else if (SharedSync.tryRun(logDir, waiting)) {
       untilAttempt = waiting.size() - 1;
+      attemptAtLength = Integer.MAX_VALUE;
     } else {
       untilAttempt = waiting.size() / 2; // an attempt for each would take quadratic time
+      attemptAtLength = waiting.size() + waiting.size() / 2 + 1;
     }
   }
 }

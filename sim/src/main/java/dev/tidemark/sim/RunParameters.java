@@ -48,7 +48,7 @@ record RunParameters(
   private static final int MAX_DRIFT_PPM = 1_000;
 
   /** Runs have few partitions, so some disks share even two syncs. Others share none. */
-  private static final List<Integer> MIN_SHARED_SYNCS = List.of(2, 2, 12, Integer.MAX_VALUE);
+  private static final List<Integer> MIN_SHARED_SYNCS = List.of(2, 2, 6, Integer.MAX_VALUE);
 
   private static final int PERCENT_COLD_DISKS = 25;
   private static final int MAX_CACHE_MISS_PERCENT = 40;

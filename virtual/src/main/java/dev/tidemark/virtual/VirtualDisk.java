@@ -41,7 +41,7 @@ public final class VirtualDisk {
   private int peakOpenFiles;
   private int slicesInUse;
   private int powerLosses;
-  private int minSharedSyncs = 12;
+  private int minSharedSyncs = 6;
   private boolean hasDroppedPages;
   private final Map<String, Long> accesses = new HashMap<>();
 

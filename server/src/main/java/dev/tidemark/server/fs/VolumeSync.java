@@ -30,7 +30,7 @@ final class VolumeSync implements AutoCloseable {
   private static final Set<String> FILE_SYSTEMS = Set.of("ext4", "xfs", "btrfs");
 
   /** So few syncs end soon, whatever other programs write meanwhile. */
-  private static final int MIN_SEPARATE_SYNCS = 12;
+  private static final int MIN_SEPARATE_SYNCS = 6;
 
   /** About what a disk writes in the time of one sync, whether it is fast or slow. */
   private static final long BYTES_PER_SYNC = 1 << 20;
