@@ -13,11 +13,15 @@ public final class ReplicaTargets {
   /** The topic of the client library's fences. */
   public static final String FENCES_TOPIC = "_tidemark_fences";
 
-  private static final Map<String, String> INTERNAL_KEYS =
-      Map.of(
-          Topic.GROUP_METADATA_TOPIC_NAME, "offsets.topic.replication.factor",
-          Topic.TRANSACTION_STATE_TOPIC_NAME, "transaction.state.log.replication.factor",
-          Topic.SHARE_GROUP_STATE_TOPIC_NAME, "share.coordinator.state.topic.replication.factor");
+  private static final Map<String, String> INTERNAL_KEYS = new TreeMap<>();
+
+  static {
+    INTERNAL_KEYS.put(Topic.GROUP_METADATA_TOPIC_NAME, "offsets.topic.replication.factor");
+    INTERNAL_KEYS.put(
+        Topic.TRANSACTION_STATE_TOPIC_NAME, "transaction.state.log.replication.factor");
+    INTERNAL_KEYS.put(
+        Topic.SHARE_GROUP_STATE_TOPIC_NAME, "share.coordinator.state.topic.replication.factor");
+  }
 
   private ReplicaTargets() {}
 

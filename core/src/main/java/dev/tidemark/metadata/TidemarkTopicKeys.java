@@ -6,6 +6,7 @@ import dev.tidemark.log.common.LogConfig;
 import dev.tidemark.protocol.TopicLink;
 import dev.tidemark.protocol.field.RestoreField;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -69,7 +70,7 @@ public final class TidemarkTopicKeys {
 
   /** The keys that are also broker configs of the same name, which topics inherit. */
   static final Map<String, ConfigDef.ConfigKey> CLUSTER_DEFAULTS =
-      Map.of(
+      Collections.singletonMap(
           LogConfig.RETENTION_TIME,
           requireNonNull(DEFINITIONS.configKeys().get(LogConfig.RETENTION_TIME)));
 

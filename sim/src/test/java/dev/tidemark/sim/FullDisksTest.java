@@ -143,7 +143,7 @@ class FullDisksTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"30, -1, ''", "30, -1, " + UNSYNCED, "930, 1, ''"})
+  @CsvSource({"30, -1, ''", "30, -1, " + UNSYNCED, "900, 1, ''"})
   void aLeaderThatHasReopenedItsLogStillReportsTheLatestOffset(
       String extraBatches, int acks, String config) {
     fill(extraBatches, acks, config);
@@ -158,7 +158,7 @@ class FullDisksTest {
   void anotherLeaderDoesNotReportALowerOffsetThanItsPredecessor() {
     fill("210", -1, UNSYNCED);
 
-    var leader = cluster.leader(3, "t");
+    var leader = cluster.leader(cluster.state("t").leader, "t");
     assertThat(leader.highWatermark()).isLessThan(cluster.highWatermark(1, "t"));
     assertThat(leader.checkLatestOffset()).isEqualTo(Errors.OFFSET_NOT_AVAILABLE);
   }

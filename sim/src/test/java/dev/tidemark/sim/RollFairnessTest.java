@@ -8,7 +8,6 @@ import dev.tidemark.virtual.SimNode;
 import dev.tidemark.virtual.SimShard;
 import dev.tidemark.virtual.VirtualDialer;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.message.ProduceResponseData;
@@ -34,16 +33,17 @@ class RollFairnessTest {
     cluster.await("the connection", produce(client, other, "first")::isDone);
 
     String overHalfASegment = "x".repeat(600_000);
-    List<ClusterDriver.Exchange> pipeline = new ArrayList<>();
     for (int i = 0; i < BULK_BATCHES; i++) {
-      pipeline.add(produce(client, bulk, overHalfASegment));
+      produce(client, bulk, overHalfASegment);
     }
-    ClusterDriver.Exchange afterFirstRoll = pipeline.get(1);
-    assertThat(cluster.scheduler.runUntil(afterFirstRoll::isDone, LONG_MS)).isTrue();
+    // Responses wait for their syncs, and so say little about how far the appends have come.
+    var log = requireNonNull(requireNonNull(cluster.node(1).insight()).replica("t", 0)).log();
+    long afterFirstRoll = log.logEndOffset() + 2;
+    cluster.await("the first roll", () -> log.logEndOffset() >= afterFirstRoll);
     ClusterDriver.Exchange small = produce(client, other, "small");
     cluster.await("the small write", small::isDone);
 
-    assertThat(offsetOf(small) - offsetOf(afterFirstRoll) - 1)
+    assertThat(offsetOf(small) - afterFirstRoll)
         .as("large batches that were appended meanwhile")
         .isBetween(0L, BULK_BATCHES / 3L);
   }

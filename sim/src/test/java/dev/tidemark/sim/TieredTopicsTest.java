@@ -328,9 +328,14 @@ class TieredTopicsTest extends TieredFixture {
     ShareClient member =
         new ShareClient(cluster, "a", T).with(fetch -> fetch.setMaxRecords(7)).join();
 
-    Set<String> received = new HashSet<>();
+    Set<Long> received = new HashSet<>();
     for (int fetches = 0; fetches < 500 && received.size() < 60; fetches++) {
-      received.addAll(member.fetch(1));
+      member.fetch(1);
+      for (var partition : member.partitions()) {
+        for (var range : partition.acquiredRecords()) {
+          LongStream.rangeClosed(range.firstOffset(), range.lastOffset()).forEach(received::add);
+        }
+      }
       cluster.runForMs(50);
     }
 

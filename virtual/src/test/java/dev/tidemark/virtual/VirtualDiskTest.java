@@ -25,6 +25,7 @@ class VirtualDiskTest {
   private Directory dir() throws IOException {
     Directory folder = disk.root().directory("f");
     folder.create();
+    folder.syncName();
     return folder;
   }
 
@@ -62,6 +63,7 @@ class VirtualDiskTest {
       VirtualDisk other = new VirtualDisk(seed);
       Directory folder = other.root().directory("f");
       folder.create();
+      folder.syncName();
       write(folder, "a", new byte[0], true);
       folder.sync();
       write(folder, "a", PAGES, false);
@@ -86,6 +88,7 @@ class VirtualDiskTest {
       VirtualDisk other = new VirtualDisk(seed);
       Directory folder = other.root().directory("f");
       folder.create();
+      folder.syncName();
       write(folder, "a", PAGES, true);
       folder.sync();
       try (LogFile file = folder.open("a", OpenMode.READ_WRITE)) {
@@ -107,6 +110,7 @@ class VirtualDiskTest {
       VirtualDisk other = new VirtualDisk(5);
       Directory folder = other.root().directory("f");
       folder.create();
+      folder.syncName();
       folder.sync();
       write(folder, "a", PAGES, false);
       folder.sync();
@@ -147,6 +151,7 @@ class VirtualDiskTest {
       other.faults().failedSyncsDrop(true);
       Directory folder = other.root().directory("f");
       folder.create();
+      folder.syncName();
       LogFile file = folder.open("a", OpenMode.READ_WRITE);
       folder.sync();
       file.write(ByteBuffer.wrap(new byte[] {1}), 0);
@@ -188,6 +193,7 @@ class VirtualDiskTest {
       VirtualDisk other = new VirtualDisk(seed);
       Directory folder = other.root().directory("f");
       folder.create();
+      folder.syncName();
       folder.writeAtomically("a", new byte[] {1});
       other.faults().powerOffAt(other.faults().changes() + seed % 6);
       try {
