@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
@@ -22,6 +23,9 @@ public final class MoveKeys {
   /** The throttle of the running moves. The controller removes it when they have ended. */
   public static final String THROTTLED_RATE = "tidemark.move.throttled.rate";
 
+  /** The value of {@link #THROTTLED_RATE} that stands for the current healing rate. */
+  public static final long HEALING_RATE = -1;
+
   /** Marks a broker that the controller unregisters once it is empty and has stopped. */
   public static final String RETIRED = "tidemark.retired";
 
@@ -31,9 +35,13 @@ public final class MoveKeys {
               THROTTLED_RATE,
               ConfigDef.Type.LONG,
               Long.MAX_VALUE,
-              Range.atLeast(1),
+              (name, value) -> {
+                if (!Objects.equals(value, HEALING_RATE)) {
+                  Range.atLeast(1).ensureValid(name, value);
+                }
+              },
               Importance.MEDIUM,
-              "The bytes per second at which each broker catches up on the replicas that move to it.")
+              "The bytes per second at which each broker catches up on the replicas that move to it; -1 for tidemark.healing.throttled.rate.")
           .define(
               RETIRED,
               ConfigDef.Type.BOOLEAN,
@@ -96,11 +104,29 @@ public final class MoveKeys {
   /** The throttle that applies to moves; {@code Long.MAX_VALUE} if there is none. */
   public static long bytesPerSecond(MetadataImage image, Map<String, String> properties) {
     HealingConfig healing = HealingConfig.of(image, properties);
-    return parse(
-        THROTTLED_RATE,
-        key -> ofCluster(image).getOrDefault(key, ""),
-        Long.class,
-        healing.isEnabled() ? healing.bytesPerSecond() : Long.MAX_VALUE);
+    long rate =
+        parse(
+            THROTTLED_RATE,
+            key -> ofCluster(image).getOrDefault(key, ""),
+            Long.class,
+            healing.isEnabled() ? HEALING_RATE : Long.MAX_VALUE);
+    return rate == HEALING_RATE ? healing.bytesPerSecond() : rate;
+  }
+
+  /**
+   * Lets a changed healing rate replace a command's throttle while topics gain replicas by
+   * themselves. All moves share one throttle, so the rate that was set last applies.
+   */
+  public static void onAlterCluster(
+      MetadataImage image, Map<String, String> current, Map<String, @Nullable String> proposed) {
+    Predicate<String> changes = key -> !Objects.equals(current.get(key), proposed.get(key));
+    if (changes.test(HealingConfig.THROTTLED_RATE)
+        && !changes.test(THROTTLED_RATE)
+        && DefaultReplicaMarks.topics(image).stream()
+            .flatMap(topic -> topic.partitions().values().stream())
+            .anyMatch(one -> one.addingReplicas.length > one.removingReplicas.length)) {
+      proposed.put(THROTTLED_RATE, String.valueOf(HEALING_RATE));
+    }
   }
 
   /** Removing the cordon also ends a retirement. */

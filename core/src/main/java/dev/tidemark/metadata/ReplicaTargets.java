@@ -3,6 +3,8 @@ package dev.tidemark.metadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.image.MetadataImage;
@@ -43,24 +45,45 @@ public final class ReplicaTargets {
     return targets;
   }
 
+  /** The replication factor to which a topic grows by itself; empty if it does not. */
+  private static OptionalInt of(
+      MetadataImage image, TopicImage topic, Map<String, String> properties) {
+    int mark = DefaultReplicaMarks.of(image, topic.id());
+    boolean grows = mark != DefaultReplicaMarks.NONE;
+    if (INTERNAL_KEYS.containsKey(topic.name())) {
+      grows = HealingConfig.growsInternalTopics(image, properties).orElse(grows);
+    }
+    return grows
+        ? OptionalInt.of(mark > 0 ? mark : of(topic.name(), properties))
+        : OptionalInt.empty();
+  }
+
+  /** What DescribeConfigs reports as {@link DefaultReplicaMarks#TARGET}. */
+  public static OptionalInt described(
+      MetadataImage image, TopicImage topic, Map<String, String> properties) {
+    return ClusterFeatures.hasCurrentFormat(image)
+        ? of(image, topic, properties)
+        : OptionalInt.empty();
+  }
+
   /**
    * The topics that are to grow, and for which there are enough brokers, with their targets. A
    * topic is listed until its moves have ended, since they may be canceled.
    */
   public static Map<String, Integer> unmet(MetadataImage image, Map<String, String> properties) {
     List<TopicImage> topics = new ArrayList<>(DefaultReplicaMarks.topics(image));
-    HealingConfig.growsInternalTopics(image, properties)
-        .ifPresent(grows -> {
-          topics.removeIf(topic -> INTERNAL_KEYS.containsKey(topic.name()));
-          for (String name : INTERNAL_KEYS.keySet()) {
-            if (grows && image.topics().getTopic(name) != null) {
-              topics.add(image.topics().getTopic(name));
-            }
-          }
-        });
+    INTERNAL_KEYS.keySet().stream()
+        .map(name -> image.topics().getTopic(name))
+        .filter(Objects::nonNull)
+        .forEach(topics::add);
+    // A topic that awaits five replicas must not keep a single one in a cluster of three.
+    int reachable =
+        Math.max(DefaultReplicationFactor.PREFERRED, MoveKeys.brokersInUse(image).size());
     Map<String, Integer> targets = new TreeMap<>();
     for (TopicImage topic : topics) {
-      int target = of(topic.name(), properties);
+      int wanted = of(image, topic, properties).orElse(0);
+      int target =
+          DefaultReplicaMarks.of(image, topic.id()) > 0 ? Math.min(wanted, reachable) : wanted;
       if (target <= image.cluster().brokers().size()
           && topic.partitions().values().stream()
               .anyMatch(one -> one.replicas.length - one.addingReplicas.length < target)) {

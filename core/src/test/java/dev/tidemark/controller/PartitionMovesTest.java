@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.controller.topic.OngoingReassignments;
 import dev.tidemark.metadata.DefaultReplicaMarks;
+import dev.tidemark.metadata.HealingConfig;
 import dev.tidemark.metadata.MoveKeys;
 import dev.tidemark.protocol.AdminRequests;
 import dev.tidemark.protocol.field.PrivateField;
@@ -96,11 +97,42 @@ class PartitionMovesTest {
     return Errors.forCode(reply.get().responses().get(0).partitions().get(0).errorCode());
   }
 
+  private long rate() {
+    return MoveKeys.bytesPerSecond(
+        cluster.view.image(), Map.of(HealingConfig.THROTTLED_RATE, "1000"));
+  }
+
+  private void setRate(String key, long rate) {
+    assertThat(cluster.setConfig(ConfigResource.Type.BROKER, "", key, String.valueOf(rate)))
+        .isEqualTo(Errors.NONE);
+  }
+
+  @Test
+  void theRateThatWasSetLastAppliesToAGrowth() {
+    followDefault();
+    assertThat(grow(1, 2, 3)).isEqualTo(Errors.NONE);
+    setRate(HealingConfig.THROTTLED_RATE, 2_000);
+    assertThat(rate()).isEqualTo(2_000);
+    setRate(MoveKeys.THROTTLED_RATE, 3_000);
+    assertThat(rate()).isEqualTo(3_000);
+    setRate(HealingConfig.THROTTLED_RATE, 500);
+    assertThat(rate()).isEqualTo(500);
+  }
+
+  @Test
+  void theRateOfGrowthLeavesOtherMovesAlone() {
+    followDefault();
+    setRate(MoveKeys.THROTTLED_RATE, 3_000);
+    assertThat(move(1, 3)).isEqualTo(Errors.NONE);
+    setRate(HealingConfig.THROTTLED_RATE, 500);
+    assertThat(rate()).isEqualTo(3_000);
+  }
+
   @Test
   void growthIsThrottledAndOnlyAnotherNumberOfReplicasEndsIt() {
     followDefault();
     assertThat(grow(1, 2, 3)).isEqualTo(Errors.NONE);
-    assertThat(MoveKeys.bytesPerSecond(cluster.view.image(), Map.of())).isEqualTo(1_000);
+    assertThat(rate()).isEqualTo(1_000);
     assertThat(move(1, 2, 4)).isEqualTo(Errors.NONE);
     assertThat(cancel()).isEqualTo(Errors.NONE);
     assertThat(followsDefault()).isTrue();

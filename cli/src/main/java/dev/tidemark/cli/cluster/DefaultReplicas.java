@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -24,16 +25,30 @@ public final class DefaultReplicas {
   /** Those of the topics that follow it. */
   public static SortedSet<String> followers(Admin admin, Collection<String> topics)
       throws CommandException, InterruptedException {
-    SortedSet<String> followers = new TreeSet<>();
+    return having(admin, topics, DefaultReplicaMarks.REPORTED);
+  }
+
+  /** Keeps the topics from gaining replicas by themselves. */
+  public static void pin(Admin admin, Collection<String> topics)
+      throws CommandException, InterruptedException {
+    set(
+        admin,
+        having(admin, topics, DefaultReplicaMarks.REPORTED, DefaultReplicaMarks.TARGET),
+        false);
+  }
+
+  private static SortedSet<String> having(Admin admin, Collection<String> topics, String... keys)
+      throws CommandException, InterruptedException {
+    SortedSet<String> found = new TreeSet<>();
     for (List<ConfigResource> batch : batches(topics)) {
       AdminCommand.await(admin.describeConfigs(batch).all())
           .forEach((topic, config) -> {
-            if (config.get(DefaultReplicaMarks.REPORTED) != null) {
-              followers.add(topic.name());
+            if (Stream.of(keys).anyMatch(key -> config.get(key) != null)) {
+              found.add(topic.name());
             }
           });
     }
-    return followers;
+    return found;
   }
 
   public static void set(Admin admin, Collection<String> topics, boolean follow)

@@ -2,19 +2,24 @@ package dev.tidemark.cli.feature;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.tidemark.cli.cluster.Brokers;
 import dev.tidemark.cli.cluster.Topics;
 import dev.tidemark.cli.common.AdminCommand;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.metadata.ClusterFeatures;
-import dev.tidemark.metadata.DefaultReplicationFactor;
 import dev.tidemark.metadata.MetadataBootstrap;
+import dev.tidemark.metadata.ReplicaTargets;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ConfigEntry.ConfigSource;
 import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.FinalizedVersionRange;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.server.common.ShareVersion;
 import org.apache.kafka.server.common.StreamsVersion;
 import picocli.CommandLine.Command;
@@ -47,20 +52,37 @@ final class FeatureUpgradeCommand extends AdminCommand {
 
   /** Nothing has recorded whether an existing topic took the default or was given its number. */
   private static void listFixedTopics(Admin admin) throws CommandException, InterruptedException {
+    Map<String, String> configured = staticConfigs(admin);
     List<String> few =
         await(admin.describeTopics(await(admin.listTopics().names())).allTopicNames())
             .values()
             .stream()
-            .filter(one -> Topics.replicationFactor(one) < DefaultReplicationFactor.PREFERRED)
+            .filter(
+                one -> Topics.replicationFactor(one) < ReplicaTargets.of(one.name(), configured))
             .map(TopicDescription::name)
             .sorted()
             .toList();
     if (!few.isEmpty()) {
       System.err.printf(
-          "Existing topics with fewer than %d replicas do not gain any as the cluster grows. To let them, run:%n  tidemark topic set-replication-factor default %s%s%n",
-          DefaultReplicationFactor.PREFERRED,
-          few.getFirst().startsWith("-") ? "-- " : "",
-          String.join(" ", few));
+          "Existing topics with fewer replicas than the default do not gain any as the cluster grows. To let them, run:%n  tidemark topic set-replication-factor default %s%s%n",
+          few.getFirst().startsWith("-") ? "-- " : "", String.join(" ", few));
+    }
+  }
+
+  /** What a broker's server.properties sets; nothing if this user may not see that. */
+  private static Map<String, String> staticConfigs(Admin admin)
+      throws CommandException, InterruptedException {
+    var broker = Brokers.ids(admin).stream().limit(1).map(Brokers::resource).toList();
+    try {
+      return await(admin.describeConfigs(broker).all()).values().stream()
+          .flatMap(config -> config.entries().stream())
+          .filter(one -> one.source() == ConfigSource.STATIC_BROKER_CONFIG && one.value() != null)
+          .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
+    } catch (CommandException e) {
+      if (e.getCause() instanceof AuthorizationException) {
+        return Map.of();
+      }
+      throw e;
     }
   }
 

@@ -4,7 +4,9 @@ import dev.tidemark.cli.cluster.Reassignments;
 import dev.tidemark.cli.common.AdminCommand;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.metadata.ClusterFeatures;
+import dev.tidemark.metadata.HealingConfig;
 import dev.tidemark.metadata.MetadataBootstrap;
+import dev.tidemark.metadata.MoveKeys;
 import dev.tidemark.plan.ClusterModel;
 import dev.tidemark.plan.Plan;
 import dev.tidemark.server.survey.ClusterCalls;
@@ -88,8 +90,10 @@ public final class Moves {
     print(plan);
     if (rate != null && rate != Long.MAX_VALUE) {
       System.out.printf(
-          "Each broker catches up at %s/s at most, until the moves have ended.%n",
-          MoveText.bytes(rate));
+          "Each broker catches up at %s at most, until the moves have ended.%n",
+          rate == MoveKeys.HEALING_RATE
+              ? HealingConfig.THROTTLED_RATE
+              : MoveText.bytes(rate) + "/s");
     }
     if (options.dryRun) {
       System.out.println("Nothing was changed.");

@@ -134,7 +134,7 @@ final class TopicCreateCommand extends AdminCommand {
           replicas,
           minIsr == replicas ? ", so any restart stops acks=all writes" : "",
           ClusterFeatures.hasCurrentFormat(await(admin.describeFeatures().featureMetadata()))
-              ? "it grows to the default by itself"
+              ? "it grows by itself, as far as default.replication.factor allows"
               : "raise it with '" + SuggestedCommand.of("topic reassign", name, raise) + "'");
     }
   }

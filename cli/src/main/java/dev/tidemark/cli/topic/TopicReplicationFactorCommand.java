@@ -89,7 +89,7 @@ final class TopicReplicationFactorCommand extends MoveCommand {
       // The controller sees the choice only in a topic that moves.
       Set<String> unmoved = new TreeSet<>(factors.keySet());
       plan.moves().forEach(move -> unmoved.remove(move.partition().topic()));
-      DefaultReplicas.set(admin, DefaultReplicas.followers(admin, unmoved), false);
+      DefaultReplicas.pin(admin, unmoved);
     }
     moves(admin, Moves.Style.SUMMARY)
         .start(cluster, plan, one -> factors.containsKey(one.id().topic()))

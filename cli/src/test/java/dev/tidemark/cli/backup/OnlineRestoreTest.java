@@ -269,7 +269,7 @@ class OnlineRestoreTest extends WithBackedUpCluster {
     assertThat(restore("").requireSuccess().err())
         .contains("tidemark.commit.slack")
         .doesNotContain("set-replication-factor");
-    assertThat(cluster.describe("t").configs()).containsKey(DefaultReplicaMarks.REPORTED);
+    assertThat(cluster.describe("t").configs()).containsKey(DefaultReplicaMarks.TARGET);
 
     cluster.write("t", List.of("c")); // with the producer id and sequence of "a"
     assertThat(cluster.read("t")).hasSize(3).containsAll(records);

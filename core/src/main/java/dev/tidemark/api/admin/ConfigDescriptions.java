@@ -11,6 +11,7 @@ import dev.tidemark.metadata.DynamicOnlyKeys;
 import dev.tidemark.metadata.EffectiveConfigs;
 import dev.tidemark.metadata.EffectiveConfigs.Level;
 import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.metadata.ReplicaTargets;
 import dev.tidemark.metadata.TopicKeys;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,7 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.coordinator.group.GroupConfig;
+import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.server.config.ConfigSynonym;
 import org.apache.kafka.server.config.DynamicBrokerConfig;
 import org.apache.kafka.server.config.ServerTopicConfigSynonyms;
@@ -90,7 +92,14 @@ public final class ConfigDescriptions {
       String fallback = ConfigDescription.defaultOf(key);
       all.add(new ConfigDescription(key, levels, fallback, false).describe(detail));
     }
-    if (DefaultReplicaMarks.contains(view.image(), view.image().topics().getTopic(topic).id())) {
+    TopicImage found = view.image().topics().getTopic(topic);
+    ReplicaTargets.described(view.image(), found, staticConfigs)
+        .ifPresent(target ->
+            all.add(
+                new ConfigDescription(
+                        DefaultReplicaMarks.TARGET_KEY, List.of(), String.valueOf(target), true)
+                    .describe(detail)));
+    if (DefaultReplicaMarks.of(view.image(), found.id()) == DefaultReplicaMarks.DEFAULT) {
       all.add(
           new ConfigDescription(DefaultReplicaMarks.REPORTED_KEY, List.of(), "true", true)
               .describe(detail));

@@ -6,6 +6,7 @@ import dev.tidemark.metadata.BackupKeys;
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.ConfigRules;
 import dev.tidemark.metadata.DefaultReplicaMarks;
+import dev.tidemark.metadata.MoveKeys;
 import dev.tidemark.metadata.RejectedException;
 import dev.tidemark.metadata.ReplacedDirectories;
 import dev.tidemark.metadata.TidemarkTopicKeys;
@@ -15,7 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
@@ -141,21 +142,24 @@ public final class ConfigAlteration {
       ConfigResource resource,
       Map<String, String> current,
       Map<String, @Nullable String> proposed) {
-    Optional<Boolean> mark =
+    OptionalInt mark =
         resource.type() == ConfigResource.Type.TOPIC
             ? DefaultReplicaMarks.takeRequest(image, proposed)
-            : Optional.empty();
+            : OptionalInt.empty();
     rules.check(image, resource, current, proposed);
     List<ApiMessageAndVersion> records = new ArrayList<>();
     if (resource.type() == ConfigResource.Type.TOPIC) {
       TopicImage topic = image.topics().getTopic(resource.name());
-      mark.ifPresent(marked -> records.addAll(DefaultReplicaMarks.set(image, topic.id(), marked)));
+      mark.ifPresent(one -> records.addAll(DefaultReplicaMarks.set(image, topic.id(), one)));
       commit.onAlter(topic, current, proposed);
       links.onAlter(topic, current, proposed);
       records.addAll(
           new TierConfigRules(image, policy.configs()).onAlter(topic, current, proposed));
     } else if (resource.type() == ConfigResource.Type.BROKER) {
       links.onAlterBroker(resource.name(), current, proposed);
+      if (resource.name().isEmpty()) {
+        MoveKeys.onAlterCluster(image, current, proposed);
+      }
     }
     for (String key : new TreeMap<>(current).keySet()) {
       if (!proposed.containsKey(key)) {

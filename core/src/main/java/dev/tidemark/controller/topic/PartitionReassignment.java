@@ -5,6 +5,7 @@ import dev.tidemark.controller.election.ElectionContext;
 import dev.tidemark.controller.election.MetadataDraft;
 import dev.tidemark.controller.election.PartitionChange;
 import dev.tidemark.controller.election.PartitionKey;
+import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.DefaultReplicaMarks;
 import dev.tidemark.metadata.MoveKeys;
 import dev.tidemark.metadata.RejectedException;
@@ -83,11 +84,16 @@ public final class PartitionReassignment {
       }
       response.responses().add(result);
     }
-    long bytesPerSecond = PrivateField.DEFAULT_GROWTH.longIn(request, 0);
-    if (bytesPerSecond > 0
+    // Brokers of release 0.4.0 understand only a number.
+    long rate =
+        ClusterFeatures.hasCurrentFormat(image)
+            ? MoveKeys.HEALING_RATE
+            : PrivateField.DEFAULT_GROWTH.longIn(request, 0);
+    if (reassignment.isGrowth
+        && rate != 0
         && !reassignment.resizedTopics.isEmpty()
         && !MoveKeys.hasThrottle(image)) {
-      reassignment.add(MoveKeys.throttleRecord(bytesPerSecond));
+      reassignment.add(MoveKeys.throttleRecord(rate));
     }
     return draft.decision(response);
   }
@@ -135,7 +141,8 @@ public final class PartitionReassignment {
         requested.replicas() != null
             && target.size() != state.replicas.length - state.removingReplicas.length;
     if (resizes && resizedTopics.add(topic.id()) && !isGrowth) {
-      DefaultReplicaMarks.set(draft.image(), topic.id(), false).forEach(this::add);
+      DefaultReplicaMarks.set(draft.image(), topic.id(), DefaultReplicaMarks.NONE)
+          .forEach(this::add);
     }
   }
 

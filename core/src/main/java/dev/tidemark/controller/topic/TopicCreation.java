@@ -19,7 +19,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
@@ -157,7 +157,7 @@ public final class TopicCreation {
 
   private Created create(MetadataImage image, CreatableTopic topic) {
     Map<String, String> own = givenConfigs(topic);
-    Optional<Boolean> requestedMark = DefaultReplicaMarks.takeRequest(image, own);
+    OptionalInt requestedMark = DefaultReplicaMarks.takeRequest(image, own);
     if (!own.isEmpty()) {
       ConfigRules.checkTopicValues(image, own);
     }
@@ -176,9 +176,9 @@ public final class TopicCreation {
     for (int partition = 0; partition < replicas.size(); partition++) {
       records.add(placement.partitionRecord(image, topicId, partition, replicas.get(partition), 0));
     }
-    records.addAll(
-        DefaultReplicaMarks.set(
-            image, topicId, requestedMark.orElse(takesDefault(image, topic, own))));
+    int mark =
+        takesDefault(image, topic, own) ? DefaultReplicaMarks.DEFAULT : DefaultReplicaMarks.NONE;
+    records.addAll(DefaultReplicaMarks.set(image, topicId, requestedMark.orElse(mark)));
     return new Created(topicId, replicas.size(), replicas.get(0).size(), own, records);
   }
 

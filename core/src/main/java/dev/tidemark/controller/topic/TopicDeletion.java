@@ -60,7 +60,7 @@ public final class TopicDeletion {
         }
         records.add(
             new ApiMessageAndVersion(new RemoveTopicRecord().setTopicId(topic.id()), (short) 0));
-        records.addAll(DefaultReplicaMarks.set(image, topic.id(), false));
+        records.addAll(DefaultReplicaMarks.set(image, topic.id(), DefaultReplicaMarks.NONE));
         records.addAll(excludeFromLink(image, topic.name()));
         result.setName(topic.name()).setTopicId(topic.id());
       } catch (RejectedException e) {

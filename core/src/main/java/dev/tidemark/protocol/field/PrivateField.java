@@ -192,7 +192,7 @@ public enum PrivateField {
       Release.SIXTH,
       "AlterPartitionReassignmentsRequest",
       "int64",
-      "The request raises topics to their default replication factor, and no operator chose that number. The value is the throttle in bytes per second, or 0 if the brokers have one."),
+      "The request raises topics to their default replication factor, and no operator chose that number. Below level 6, the value is the throttle in bytes per second, or 0 if the brokers have one."),
   RENEW_LEADERSHIP(
       10_000,
       Release.FIRST,

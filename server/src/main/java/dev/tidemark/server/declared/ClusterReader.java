@@ -34,6 +34,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
+import org.jspecify.annotations.Nullable;
 
 /** Reads what a cluster has, from whichever brokers the admin client picks. */
 public final class ClusterReader implements ClusterView {
@@ -52,8 +53,13 @@ public final class ClusterReader implements ClusterView {
       Map<String, String> effective,
       boolean isMirror,
       boolean mayDelete) {
-    boolean followsDefaultReplicas() {
-      return effective.containsKey(DefaultReplicaMarks.REPORTED);
+    int mark() {
+      return DefaultReplicaMarks.of(effective);
+    }
+
+    /** Null if the topic follows the default. It has fewer replicas while it awaits brokers. */
+    @Nullable Integer chosenReplicas() {
+      return mark() == DefaultReplicaMarks.DEFAULT ? null : Math.max(replicationFactor, mark());
     }
   }
 
@@ -80,9 +86,7 @@ public final class ClusterReader implements ClusterView {
                       topics.put(
                           name,
                           new DeclaredTopic(
-                              one.partitions(),
-                              one.followsDefaultReplicas() ? null : one.replicationFactor(),
-                              one.configs())));
+                              one.partitions(), one.chosenReplicas(), one.configs())));
         }
         sections.add(kind.section());
       } catch (DeclarationException e) {

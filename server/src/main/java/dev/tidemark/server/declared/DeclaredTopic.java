@@ -2,7 +2,6 @@ package dev.tidemark.server.declared;
 
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.DefaultReplicaMarks;
-import dev.tidemark.metadata.DefaultReplicationFactor;
 import dev.tidemark.metadata.SchemasTopic;
 import dev.tidemark.metadata.TidemarkTopicKeys;
 import java.util.LinkedHashMap;
@@ -15,19 +14,19 @@ import org.jspecify.annotations.Nullable;
  * @param partitions null for the broker's default, or whatever an existing topic has
  * @param replicationFactor likewise
  * @param configs the configs that are set on the topic itself
- * @param mayGrow whether the replication factor was lowered for lack of brokers, from at least the
- *     usual default
+ * @param awaitedReplicas the file's replication factor if that was lowered for lack of brokers, or
+ *     else {@link DefaultReplicaMarks#NONE}
  */
 public record DeclaredTopic(
     @Nullable Integer partitions,
     @Nullable Integer replicationFactor,
     Map<String, String> configs,
-    boolean mayGrow) {
+    int awaitedReplicas) {
   public DeclaredTopic(
       @Nullable Integer partitions,
       @Nullable Integer replicationFactor,
       Map<String, String> configs) {
-    this(partitions, replicationFactor, configs, false);
+    this(partitions, replicationFactor, configs, DefaultReplicaMarks.NONE);
   }
 
   /** Whether a link, a move, a restore or the controller sets this config, and never a file. */
@@ -36,6 +35,7 @@ public record DeclaredTopic(
         || key.equals(SchemasTopic.MANAGED)
         || key.equals(CommitConfig.DRAINING)
         || key.equals(DefaultReplicaMarks.REPORTED)
+        || key.equals(DefaultReplicaMarks.TARGET)
         || key.equals(DefaultReplicaMarks.REQUESTED)
         || key.endsWith(".replication.throttled.replicas");
   }
@@ -46,7 +46,6 @@ public record DeclaredTopic(
     }
     Map<String, String> fitted = new LinkedHashMap<>(configs);
     fitted.remove(CommitConfig.SLACK); // it needs the replicas that are missing
-    return new DeclaredTopic(
-        partitions, brokers, fitted, replicationFactor >= DefaultReplicationFactor.PREFERRED);
+    return new DeclaredTopic(partitions, brokers, fitted, replicationFactor);
   }
 }

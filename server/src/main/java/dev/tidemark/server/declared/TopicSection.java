@@ -4,14 +4,12 @@ import dev.tidemark.env.SuggestedCommand;
 import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.DefaultReplicaMarks;
-import dev.tidemark.metadata.DefaultReplicationFactor;
 import dev.tidemark.server.declared.Change.Action;
 import dev.tidemark.server.declared.ClusterReader.ExistingTopic;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +35,7 @@ final class TopicSection implements Section {
   private final List<NewTopic> created = new ArrayList<>();
   private final Map<String, NewPartitions> grown = new LinkedHashMap<>();
   private final Map<ConfigResource, Collection<AlterConfigOp>> configured = new LinkedHashMap<>();
-  private final Set<String> fitted = new HashSet<>();
+  private final Map<String, Integer> awaitedReplicas = new HashMap<>();
   private final List<String> deleted = new ArrayList<>();
 
   TopicSection(Map<String, DeclaredTopic> declared, ClusterView cluster, Difference difference)
@@ -53,7 +51,8 @@ final class TopicSection implements Section {
       if (found == null) {
         add(name, topic);
       } else {
-        compareSize(name, topic, found);
+        comparePartitions(name, topic, found);
+        compareReplicas(name, topic, found);
         compareConfigs(name, topic.configs(), found);
       }
     });
@@ -65,8 +64,8 @@ final class TopicSection implements Section {
     Optional<Short> replicas =
         Optional.ofNullable(topic.replicationFactor()).map(Integer::shortValue);
     created.add(new NewTopic(name, partitions, replicas).configs(topic.configs()));
-    if (topic.mayGrow()) {
-      fitted.add(name);
+    if (topic.awaitedReplicas() != DefaultReplicaMarks.NONE) {
+      awaitedReplicas.put(name, topic.awaitedReplicas());
     }
     List<String> details = new ArrayList<>();
     partitions.ifPresent(count -> details.add(DeclarationFile.PARTITIONS + " " + count));
@@ -75,7 +74,7 @@ final class TopicSection implements Section {
     difference.changes.add(Change.of(Action.ADD, Kind.TOPICS, name, String.join(", ", details)));
   }
 
-  private void compareSize(String name, DeclaredTopic topic, ExistingTopic found) {
+  private void comparePartitions(String name, DeclaredTopic topic, ExistingTopic found) {
     int partitions = Objects.requireNonNullElse(topic.partitions(), found.partitions());
     if (partitions < found.partitions()) {
       difference.problems.add(
@@ -88,7 +87,17 @@ final class TopicSection implements Section {
               .formatted(found.partitions(), partitions);
       difference.changes.add(Change.of(Action.CHANGE, Kind.TOPICS, name, detail));
     }
-    int replicas = Objects.requireNonNullElse(topic.replicationFactor(), found.replicationFactor());
+  }
+
+  private void compareReplicas(String name, DeclaredTopic topic, ExistingTopic found) {
+    if (topic.replicationFactor() == null) {
+      return;
+    }
+    int replicas = topic.replicationFactor();
+    int declared = Math.max(replicas, topic.awaitedReplicas());
+    if (found.mark() == declared) {
+      return; // it gains the replicas that it lacks by itself
+    }
     if (replicas != found.replicationFactor()) {
       difference.problems.add(
           "topic %s has replication factor %d, not %d; correct the file, or first copy the replicas with '%s'"
@@ -97,23 +106,22 @@ final class TopicSection implements Section {
                   found.replicationFactor(),
                   replicas,
                   SuggestedCommand.of("topic set-replication-factor " + replicas, name, "")));
-    } else if (topic.replicationFactor() != null
-        && replicas < DefaultReplicationFactor.PREFERRED
-        && !topic.mayGrow()
-        && found.followsDefaultReplicas()) {
-      keepReplicas(name, replicas);
+    } else if (found.mark() != DefaultReplicaMarks.NONE) {
+      replaceMark(name, topic, found, declared);
     }
   }
 
   /** The topic would otherwise grow away from the file. */
-  private void keepReplicas(String name, int replicas) {
+  private void replaceMark(String name, DeclaredTopic topic, ExistingTopic found, int declared) {
+    String mark = DefaultReplicaMarks.text(topic.awaitedReplicas());
     configured
         .computeIfAbsent(ClusterReader.resource(name), resource -> new ArrayList<>())
         .add(
             new AlterConfigOp(
-                new ConfigEntry(DefaultReplicaMarks.REQUESTED, "false"), AlterConfigOp.OpType.SET));
-    String detail =
-        "%s %d by default -> %d".formatted(DeclarationFile.REPLICATION_FACTOR, replicas, replicas);
+                new ConfigEntry(DefaultReplicaMarks.REQUESTED, mark), AlterConfigOp.OpType.SET));
+    String before =
+        Objects.toString(found.chosenReplicas(), found.replicationFactor() + " by default");
+    String detail = "%s %s -> %d".formatted(DeclarationFile.REPLICATION_FACTOR, before, declared);
     difference.changes.add(Change.of(Action.CHANGE, Kind.TOPICS, name, detail));
   }
 
@@ -201,13 +209,14 @@ final class TopicSection implements Section {
 
   private void create(Admin admin, Problems problems, boolean validateOnly)
       throws DeclarationException, InterruptedException {
-    if (!fitted.isEmpty()
+    if (!awaitedReplicas.isEmpty()
         && ClusterFeatures.hasCurrentFormat(
             AdminCalls.await(admin.describeFeatures().featureMetadata(), "list the features"))) {
       for (NewTopic topic : created) {
-        if (fitted.contains(topic.name())) {
+        Integer awaited = awaitedReplicas.get(topic.name());
+        if (awaited != null) {
           Map<String, String> configs = new HashMap<>(topic.configs());
-          configs.put(DefaultReplicaMarks.REQUESTED, "true");
+          configs.put(DefaultReplicaMarks.REQUESTED, DefaultReplicaMarks.text(awaited));
           topic.configs(configs);
         }
       }

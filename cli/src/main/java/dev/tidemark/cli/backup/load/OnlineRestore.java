@@ -10,7 +10,6 @@ import dev.tidemark.cli.common.TextTable;
 import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.CommitConfig;
 import dev.tidemark.metadata.DefaultReplicaMarks;
-import dev.tidemark.metadata.DefaultReplicationFactor;
 import dev.tidemark.protocol.field.RestoreField;
 import dev.tidemark.server.diagnosis.Phrases;
 import dev.tidemark.server.link.TopicFacts;
@@ -87,14 +86,14 @@ public record OnlineRestore(
       TopicFacts found = claimed.get(i);
       Map<String, String> configs =
           new HashMap<>(RestoredConfigs.beforeRecords(state, found.configs()));
-      int reached = found.replicationFactor();
-      if (hasMarks && options.followsDefaultReplicas(state.topic(), plan.brokers())) {
-        configs.put(DefaultReplicaMarks.REQUESTED, "true");
-        reached = Math.max(reached, DefaultReplicationFactor.PREFERRED);
+      int mark = options.markOf(state.topic(), found.replicationFactor());
+      // A chosen number also replaces the mark of an interrupted run.
+      if (hasMarks && (mark != DefaultReplicaMarks.NONE || options.replicationFactor() != null)) {
+        configs.put(DefaultReplicaMarks.REQUESTED, DefaultReplicaMarks.text(mark));
       }
       changes.put(state.topic().resource(), ClusterAccess.setting(configs));
       int wanted = options.replicasOf(state.topic(), Integer.MAX_VALUE);
-      if (reached < wanted) {
+      if (!hasMarks && found.replicationFactor() < wanted) {
         System.err.printf(
             "Warning: %s has the replication factor %d. With enough brokers, run 'tidemark topic set-replication-factor %d %s%s'.%n",
             found.name(), found.replicationFactor(), wanted, found.name(), options.connection());

@@ -2,7 +2,6 @@ package dev.tidemark.cli.backup.load;
 
 import dev.tidemark.cli.common.CommandText;
 import dev.tidemark.metadata.DefaultReplicaMarks;
-import dev.tidemark.metadata.DefaultReplicationFactor;
 import java.util.Collection;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -30,14 +29,15 @@ public record RestoreOptions(
   }
 
   /**
-   * Whether the topic is to follow the default replication factor: it did before, or it gets fewer
-   * replicas than it had, and than is usual, only for lack of brokers.
+   * The {@linkplain DefaultReplicaMarks mark} for a topic that was created with {@code replicas}.
    */
-  boolean followsDefaultReplicas(RestoredTopic topic, int brokers) {
-    return replicationFactor == null
-        && (topic.saved().defaults().containsKey(DefaultReplicaMarks.REPORTED)
-            || (brokers < DefaultReplicationFactor.PREFERRED
-                && topic.saved().replicationFactor() >= DefaultReplicationFactor.PREFERRED));
+  int markOf(RestoredTopic topic, int replicas) {
+    if (replicationFactor == null
+        && topic.saved().defaults().containsKey(DefaultReplicaMarks.REPORTED)) {
+      return DefaultReplicaMarks.DEFAULT;
+    }
+    int wanted = replicasOf(topic, Integer.MAX_VALUE);
+    return replicas < wanted ? wanted : DefaultReplicaMarks.NONE;
   }
 
   /** The command that gives the groups their offsets in a topic that has been restored. */

@@ -184,7 +184,8 @@ final class TopicCopy implements CopiedTopic, AutoCloseable {
         generation,
         snapshot.timeMs(),
         0,
-        replicationFactor,
+        Math.max(
+            replicationFactor, DefaultReplicaMarks.of(topic.configs())), // it may await brokers
         configs,
         defaults,
         saved,
