@@ -41,6 +41,9 @@ public final class Healer implements MetadataListener {
   /** The delay of the round that follows a change of brokers or configs. */
   private static final long PROMPT_MS = 1_000;
 
+  private static final HealingStatus FIRST_STATUS =
+      new HealingStatus(HealingStatus.WAITING, "the first check is due", List.of(), List.of());
+
   /** Calls the active controller, and replies on the data shard. */
   public interface Reassigner {
     void reassign(
@@ -61,8 +64,7 @@ public final class Healer implements MetadataListener {
   private boolean isStopped;
   private boolean isBalancing;
 
-  private HealingStatus status =
-      new HealingStatus(HealingStatus.WAITING, "the first check is due", List.of(), List.of());
+  private HealingStatus status = FIRST_STATUS;
 
   /** {@code properties} is the content of server.properties. */
   public Healer(
@@ -89,9 +91,17 @@ public final class Healer implements MetadataListener {
     survey.close();
   }
 
-  /** Null unless healing is enabled and this broker does it. */
+  /** Null unless this broker does the healing, and that is enabled or a topic cannot grow. */
   public @Nullable HealingStatus status() {
-    return config().isEnabled() && isResponsible() ? status : null;
+    if (!isResponsible()) {
+      return null;
+    }
+    if (config().isEnabled()) {
+      return status;
+    }
+    return status.obstacles().isEmpty() || !ClusterFeatures.hasHealing(image())
+        ? null
+        : HealingStatus.off(status.obstacles());
   }
 
   @Override
@@ -126,6 +136,7 @@ public final class Healer implements MetadataListener {
     timer = null;
     Map<String, Integer> targets = ReplicaTargets.unmet(image(), properties);
     if (!config().isEnabled() && targets.isEmpty()) {
+      status = FIRST_STATUS; // its obstacles no longer apply
       return;
     }
     scheduleIn(
@@ -150,6 +161,8 @@ public final class Healer implements MetadataListener {
       isInRound = true;
       MetadataImage planned = image();
       survey.start(logDirs -> plan(planned, targets, logDirs));
+    } else {
+      status = FIRST_STATUS;
     }
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.healing.HealingStatus;
 import dev.tidemark.metadata.CordonedBrokers;
+import dev.tidemark.metadata.DefaultReplicaMarks;
 import dev.tidemark.metadata.HealingConfig;
 import dev.tidemark.metadata.MoveKeys;
 import java.io.IOException;
@@ -143,6 +144,28 @@ class HealingTest {
     assertThat(cluster.snapshot(1).healing().actions())
         .extracting(HealingStatus.Action::reason)
         .containsExactly("a disk is nearly full");
+  }
+
+  @Test
+  void aGrowthThatDoesNotFitIsReportedWithoutHealingUntilItIsCalledOff() {
+    cluster.create("a", List.of(1));
+    assertThat(cluster.produceAll(1, "a", "x".repeat(100_000))).isEqualTo(Errors.NONE);
+    cluster.runForMs(2 * MINUTE_MS); // until the journal has given its space back
+    for (int id = 2; id <= 5; id++) {
+      cluster.faults(id).capacityBytes(cluster.broker(id).machine().disk().usedBytes() * 2);
+    }
+    set("", HealingConfig.MAX_DISK_PERCENT, "20");
+
+    cluster.configure(ConfigResource.Type.TOPIC, "a", DefaultReplicaMarks.REQUESTED, "true");
+    cluster.runForMs(MINUTE_MS);
+    assertThat(cluster.snapshot(1).healing().obstacles())
+        .singleElement()
+        .asString()
+        .contains("disk space");
+
+    cluster.configure(ConfigResource.Type.TOPIC, "a", DefaultReplicaMarks.REQUESTED, "false");
+    cluster.runForMs(MINUTE_MS);
+    assertThat(cluster.snapshot(1).healing()).isNull();
   }
 
   @Test

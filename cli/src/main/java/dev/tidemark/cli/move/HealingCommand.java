@@ -5,7 +5,6 @@ import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.OutputOptions;
 import dev.tidemark.cli.common.TextTable;
 import dev.tidemark.healing.HealingStatus;
-import dev.tidemark.metadata.HealingConfig;
 import dev.tidemark.monitor.ReplicationSnapshot;
 import dev.tidemark.monitor.SnapshotQuery;
 import dev.tidemark.server.call.SnapshotCall;
@@ -35,14 +34,7 @@ public final class HealingCommand extends AdminCommand {
     HealingStatus status =
         SnapshotCall.fetch(bootstrap.calls().caller(), healer, nothingElse, ClusterCalls.TIMEOUT_MS)
             .map(ReplicationSnapshot::healing)
-            .orElse(
-                new HealingStatus(
-                    "off",
-                    "in a cluster of several nodes, turn it on with 'tidemark config set --cluster "
-                        + HealingConfig.ENABLE
-                        + "=true'",
-                    List.of(),
-                    List.of()));
+            .orElse(HealingStatus.off(List.of()));
     output.print(status, () -> printText(status));
   }
 

@@ -101,7 +101,7 @@ class DefaultReplicasTest {
     run("topic delete orders");
     run("apply " + exported);
     String[] growing = {
-      "orders", "produced", "applied", "fitted", "restored", "__consumer_offsets", FenceTopic.NAME
+      "orders", "produced", "applied", "restored", "__consumer_offsets", FenceTopic.NAME
     };
     assertThat(FenceTopic.NAME).isEqualTo(ReplicaTargets.FENCES_TOPIC);
     assertThat(followers()).containsExactlyInAnyOrder(growing);
@@ -109,10 +109,82 @@ class DefaultReplicasTest {
     nodes.start(2, 3);
 
     awaitReplicas(3, growing);
+    awaitReplicas(3, "fitted");
     awaitReplicas(1, "explicit", "pinned", "declared", "restored-once", "restored-explicit");
     run("apply --fail-on-drift " + exported);
     assertThat(run("config describe --topic " + FenceTopic.NAME).out())
         .contains("min.insync.replicas=2");
+  }
+
+  @Test
+  void aNumberThatWasLoweredForLackOfBrokersIsReachedWhateverTheDefault() throws Exception {
+    nodes.config(1).put("default.replication.factor", "1");
+    nodes.start(1);
+    Path fit =
+        file(
+            "  two: {replication-factor: 2}\n  three: {replication-factor: 3}\n  five: {replication-factor: 5}\n");
+    run("apply --fit " + fit);
+    run("backup --to " + directory.resolve("backup"));
+    String restore = "restore --from " + directory.resolve("backup") + " --topic ";
+    run(restore + "three --as restored");
+    run(restore + "three --as pinned");
+    run("topic set-replication-factor 1 pinned");
+    Path exported = Files.writeString(directory.resolve("exported.yaml"), run("export").out());
+    assertThat(exported)
+        .content()
+        .containsIgnoringWhitespaces("restored: partitions: 1 replication-factor: 3");
+    run("apply --fail-on-drift " + exported);
+
+    nodes.start(2, 3);
+
+    awaitReplicas(3, "three", "five", "restored");
+    awaitReplicas(2, "two");
+    awaitReplicas(1, "pinned");
+    run("apply --fit --fail-on-drift " + fit);
+  }
+
+  @Test
+  void aDeclaredNumberEndsFollowingTheDefault() throws Exception {
+    nodes.start(1, 2, 3);
+    run("topic create orders");
+    awaitReplicas(3, "orders");
+    Await.until("the mark", () -> followers().contains("orders"));
+
+    run("apply " + file("  orders: {replication-factor: 3}\n"));
+
+    Await.until("the end of the mark", () -> followers().isEmpty());
+  }
+
+  @Test
+  void aGrowthFollowsItsThrottleAndTheDoctorLetsItRun() throws Exception {
+    nodes.start(1);
+    run("topic create orders");
+    nodes.run("produce orders", ("x".repeat(100_000) + "\n").repeat(50)).requireSuccess();
+    run("config set --cluster " + HealingConfig.THROTTLED_RATE + "=1");
+    nodes.start(2);
+    assertThat(nodes.run("doctor").out()).doesNotContain("set-replication-factor");
+    nodes.start(3);
+    Await.until("the growth", () -> run("topic moves").out().contains("orders-0"));
+    assertThat(nodes.run("doctor").out())
+        .contains("$ tidemark topic moves")
+        .doesNotContain("set-replication-factor");
+    assertThat(run("balance").out()).contains(HealingConfig.THROTTLED_RATE);
+
+    run("config set --cluster " + HealingConfig.THROTTLED_RATE + "=50000000");
+
+    awaitReplicas(3, "orders");
+  }
+
+  @Test
+  void aConfiguredDefaultIsNotTakenForThree() throws Exception {
+    nodes.config(1).put("default.replication.factor", "2");
+    nodes.config(2).put("default.replication.factor", "2");
+    nodes.start(1, 2);
+    assertThat(run("topic create orders").err()).doesNotContain("grows to the default");
+    run("topic create single -r 1");
+    downgrade();
+
+    assertThat(run("feature upgrade").err()).contains("default single").doesNotContain("orders");
   }
 
   @Test
@@ -154,9 +226,7 @@ class DefaultReplicasTest {
     awaitReplicas(2, "created", "automatic");
   }
 
-  @Test
-  void theFeatureUpgradePrintsTheCommandForOlderTopics() throws Exception {
-    nodes.start(1);
+  private void downgrade() throws Exception {
     var downgrade =
         new FeatureUpdate(
             ClusterFeatures.UPGRADED_FORMAT_LEVEL, FeatureUpdate.UpgradeType.SAFE_DOWNGRADE);
@@ -165,6 +235,12 @@ class DefaultReplicasTest {
             Map.of(MetadataBootstrap.TIDEMARK_FEATURE, downgrade), new UpdateFeaturesOptions())
         .all()
         .get();
+  }
+
+  @Test
+  void theFeatureUpgradePrintsTheCommandForOlderTopics() throws Exception {
+    nodes.start(1);
+    downgrade();
     run("topic create old");
     assertThat(followers()).isEmpty();
     nodes.run("topic set-replication-factor default old").requireRejected(1, "feature upgrade");

@@ -1,5 +1,6 @@
 package dev.tidemark.server.contract;
 
+import dev.tidemark.metadata.DefaultReplicaMarks;
 import dev.tidemark.metadata.ReadConfig;
 import dev.tidemark.protocol.TopicLink;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Map;
  *
  * @param slack how many followers a commit does not wait for; 0 if commits wait for the whole ISR
  * @param maxStalenessMs -1 without a bound
+ * @param targetReplicas the replication factor to which the topic grows by itself, or 0
  */
 public record TopicRules(
     int minIsr,
@@ -18,7 +20,8 @@ public record TopicRules(
     boolean syncs,
     long maxStalenessMs,
     boolean confirmByRound,
-    TopicLink link) {
+    TopicLink link,
+    int targetReplicas) {
   static final String MIN_ISR = "min.insync.replicas";
   static final String SLACK = "tidemark.commit.slack";
   static final String UNCLEAN = "unclean.leader.election.enable";
@@ -34,7 +37,8 @@ public record TopicRules(
           ReadConfig.MAX_STALENESS_MS,
           ReadConfig.CONFIRM,
           TopicLink.NAME,
-          TopicLink.STATE);
+          TopicLink.STATE,
+          DefaultReplicaMarks.TARGET);
 
   /** Parses a topic's effective configs, which include the defaults of cluster and broker. */
   public static TopicRules of(Map<String, String> configs) {
@@ -45,7 +49,8 @@ public record TopicRules(
         configs.getOrDefault(FLUSH, "").strip().equals("1"),
         Long.parseLong(configs.getOrDefault(ReadConfig.MAX_STALENESS_MS, "-1").strip()),
         configs.getOrDefault(ReadConfig.CONFIRM, "").strip().equals("round"),
-        TopicLink.of(configs));
+        TopicLink.of(configs),
+        DefaultReplicaMarks.targetOf(configs));
   }
 
   /**

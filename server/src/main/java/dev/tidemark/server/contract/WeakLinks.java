@@ -81,19 +81,14 @@ final class WeakLinks {
     int target = Math.max(3, replicas + 1);
     // A cluster that is too small for more replicas is usually a development cluster.
     Severity severity = clusterSize > replicas ? Severity.WARNING : Severity.INFO;
-    String remedy = clusterSize > replicas ? "Add replicas." : "Add brokers, then replicas.";
-    String grow =
-        clusterSize > replicas
-            ? SuggestedCommand.of(
-                "topic set-replication-factor " + Math.min(target, clusterSize), topic, "--wait")
-            : "tidemark broker list";
+    MoreReplicas more = MoreReplicas.of(topic, rules, smallest, target, clusterSize);
     if (replicas == 1) {
       add(
           severity,
           "single-replica",
           "With one replica, a lost disk loses the partition.",
-          remedy,
-          grow);
+          more.remedy(),
+          more.command());
     } else if (rules.minCopies(smallest) == 1) {
       add(
           Severity.WARNING,
@@ -112,7 +107,7 @@ final class WeakLinks {
             "Lower min ISR.",
             set(TopicRules.MIN_ISR + "=" + (replicas - 1)));
       } else {
-        add(severity, "no-spare-replica", problem, remedy, grow);
+        add(severity, "no-spare-replica", problem, more.remedy(), more.command());
       }
     }
   }

@@ -3,8 +3,10 @@ package dev.tidemark.server.dashboard;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.ConfigRules;
+import dev.tidemark.metadata.DefaultReplicaMarks;
 import dev.tidemark.metadata.EffectiveConfigs;
 import dev.tidemark.metadata.InterBrokerListener;
+import dev.tidemark.metadata.ReplicaTargets;
 import dev.tidemark.server.contract.BrokerFacts;
 import dev.tidemark.server.contract.Contract;
 import dev.tidemark.server.contract.Finding;
@@ -133,6 +135,8 @@ final class ClusterLayout {
           .findFirst()
           .ifPresent(level -> values.put(key, level.value()));
     }
+    ReplicaTargets.described(image, topic, config.texts())
+        .ifPresent(target -> values.put(DefaultReplicaMarks.TARGET, String.valueOf(target)));
     if (!all.isEmpty()) {
       TopicRules rules = TopicRules.of(values);
       Contract contract = Contract.of(topic.name(), rules, all, brokers);

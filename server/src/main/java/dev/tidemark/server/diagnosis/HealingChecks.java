@@ -18,8 +18,10 @@ final class HealingChecks {
               Finding.Severity.WARNING,
               "healing-blocked",
               "cluster",
-              "Healing cannot repair everything by itself.",
-              "See what it needs.",
+              status.state().equals(HealingStatus.OFF)
+                  ? "Some topics cannot gain their replicas."
+                  : "Healing cannot repair everything by itself.",
+              "See what is missing.",
               "tidemark healing"));
     }
   }

@@ -1,18 +1,21 @@
 package dev.tidemark.server.diagnosis;
 
-import dev.tidemark.env.SuggestedCommand;
 import dev.tidemark.server.contract.Finding.Severity;
+import dev.tidemark.server.contract.MoreReplicas;
+import dev.tidemark.server.contract.PartitionFacts;
 import dev.tidemark.server.contract.Redundancy;
 import dev.tidemark.server.contract.Tolerance;
 import dev.tidemark.server.survey.BrokerReport;
 import dev.tidemark.server.survey.ControllerReport;
 import dev.tidemark.server.survey.Survey;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
 
@@ -30,13 +33,15 @@ final class ToleranceChecks {
 
   static void run(Survey survey, List<Observation> found) {
     int expected = 0;
-    Map<String, Redundancy> internal = new TreeMap<>();
+    Map<String, PartitionFacts> internal = new TreeMap<>();
     for (var entry : survey.partitions().entrySet()) {
       String topic = entry.getKey().topic();
       Redundancy replicas = Redundancy.ofPartition(entry.getValue(), survey.rules(topic));
       if (Topic.isInternal(topic)) {
         internal.merge(
-            topic, replicas, (one, other) -> one.spareNodes() <= other.spareNodes() ? one : other);
+            topic,
+            entry.getValue(),
+            BinaryOperator.minBy(Comparator.comparingInt(PartitionFacts::replicationFactor)));
       } else {
         // A low min ISR is no reason to expect more of the rest than of a majority of the replicas.
         expected =
@@ -50,7 +55,7 @@ final class ToleranceChecks {
       checkVoters(survey, quorum, expected, found);
       checkVoterRacks(survey.racks(), quorum, found);
     }
-    checkInternalTopics(internal, expected, found);
+    checkInternalTopics(survey, internal, expected, found);
     checkShares(survey, found);
   }
 
@@ -97,10 +102,13 @@ final class ToleranceChecks {
   }
 
   private static void checkInternalTopics(
-      Map<String, Redundancy> internal, int expected, List<Observation> found) {
+      Survey survey, Map<String, PartitionFacts> internal, int expected, List<Observation> found) {
     int factor = 2 * expected + 1;
-    internal.forEach((topic, replicas) -> {
+    internal.forEach((topic, smallest) -> {
+      Redundancy replicas = Redundancy.ofPartition(smallest, survey.rules(topic));
       if (replicas.spareNodes() < expected && replicas.nodes().size() < factor) {
+        MoreReplicas more =
+            MoreReplicas.of(topic, survey.rules(topic), smallest, factor, survey.brokers().size());
         found.add(
             Observation.of(
                     Severity.WARNING,
@@ -108,8 +116,8 @@ final class ToleranceChecks {
                     topic,
                     "It can lose %s, although other topics can lose %d. Its groups or transactions stop first."
                         .formatted(Tolerance.counted(replicas.spareNodes(), "node"), expected),
-                    "Add replicas.",
-                    SuggestedCommand.of("topic set-replication-factor " + factor, topic, "--wait"))
+                    more.remedy(),
+                    more.command())
                 .in(topic, AclOperation.DESCRIBE_CONFIGS)
                 .proving(new Fault.FewReplicas(topic)));
       }

@@ -2,6 +2,7 @@ package dev.tidemark.server.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.tidemark.metadata.DefaultReplicaMarks;
 import dev.tidemark.metadata.ReadConfig;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,15 @@ class ContractTest {
         new PartitionFacts(
             1, isr == 0 ? -1 : 1, 0, healthy.replicas(), ids.subList(0, isr), List.of());
     return Contract.of("t", TopicRules.of(configs), List.of(healthy, weakest), brokers);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, tidemark healing", "1, tidemark topic set-replication-factor 3 t --wait"})
+  void onlyATopicThatDoesNotGrowByItselfIsToldANumber(String target, String command) {
+    assertThat(evaluate(1, 1, Map.of(DefaultReplicaMarks.TARGET, target), BROKERS).warnings())
+        .filteredOn(one -> one.check().equals("single-replica"))
+        .extracting(Finding::command)
+        .containsExactly(command);
   }
 
   @ParameterizedTest
