@@ -171,7 +171,7 @@ public final class ArrivalTimes {
       return 0;
     }
     long byTimestampsMs = active.ageMs(timestampMs, nowMs);
-    if (!state.config().expiresByArrival() || arrivalMs == NO_TIME) {
+    if (!countFrom(active.baseOffset()) || arrivalMs == NO_TIME) {
       return byTimestampsMs;
     }
     // After a restart only the timestamp is known, which costs a backfill one early roll.
@@ -182,6 +182,12 @@ public final class ArrivalTimes {
   }
 
   // --- lookups ---
+
+  /** Whether arrival times count for the retention of a segment or object that starts here. */
+  public boolean countFrom(long offset) {
+    int epoch = state.epochs().epochForOffset(Math.max(offset, state.logStartOffset()));
+    return state.config().expiresByArrival(epoch);
+  }
 
   /**
    * The times for a copy of these records; empty if they have only just arrived. Releases the

@@ -41,7 +41,7 @@ public final class SegmentAges {
 
   /** When the last record of a segment arrived; negative if that does not count. */
   long arrivalMs(int index, long nowMs) throws IOException {
-    return state.config().expiresByArrival()
+    return state.arrivals.countFrom(state.segments.get(index).baseOffset())
         ? state.arrivals.latestMs(
             state.segments.get(index).baseOffset(),
             state.segments.endOffset(index, state.logEndOffset()),

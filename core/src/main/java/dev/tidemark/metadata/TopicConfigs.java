@@ -1,5 +1,7 @@
 package dev.tidemark.metadata;
 
+import dev.tidemark.log.common.LogConfig;
+import dev.tidemark.protocol.TopicLink;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,8 +47,25 @@ public final class TopicConfigs {
       for (Map.Entry<String, String> config : own.data().entrySet()) {
         effective = effective.with(config.getKey(), config.getValue());
       }
+      effective = withSourcesRetention(effective, own.data());
     }
     return effective;
+  }
+
+  /**
+   * Keeps a link's copies for as long as the source does, whose tidemark.retention.time may be
+   * hidden or not copied yet. A source that goes by timestamps loses nothing by that, since a
+   * mirror follows its deletions. After a promotion, only the topic's own value overrides it.
+   */
+  private static EffectiveTopicConfig withSourcesRetention(
+      EffectiveTopicConfig effective, Map<String, String> own) {
+    TopicLink link = TopicLink.of(own);
+    if (link.isMirror()) {
+      return effective.withLog(effective.log().withRetentionByArrival(true));
+    }
+    return link.isPromoted() && !own.containsKey(LogConfig.RETENTION_TIME)
+        ? effective.withLog(effective.log().withCopiedBelowEpoch(link.firstEpoch()))
+        : effective;
   }
 
   /**

@@ -12,6 +12,7 @@ import dev.tidemark.log.common.LogRead;
 import dev.tidemark.log.common.TimestampedOffset;
 import dev.tidemark.log.epoch.EpochEnd;
 import dev.tidemark.log.epoch.EpochStart;
+import dev.tidemark.log.manifest.Arrival;
 import dev.tidemark.metadata.TierMark;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
@@ -121,6 +122,23 @@ public final class ClientLog {
     return isHistory(read.startOffset())
         ? read.copyAndRelease(Integer.MAX_VALUE)
         : VerifiedReads.batches(log, read);
+  }
+
+  /**
+   * When the records of a read arrived, for a mirror. All records of an object have its time.
+   * Releases the records if it throws.
+   */
+  public List<Arrival> arrivalsOf(LogRead read) throws IOException {
+    FileSlice slice = read.slice();
+    if (slice == null || !isHistory(read.startOffset())) {
+      return log.arrivals().toAnnounce(read);
+    }
+    Catalog.Span span =
+        Failures.getOrUndo(() -> spansFrom(read.startOffset()).getFirst(), slice::release);
+    RemoteObject object = requireNonNull(span.object());
+    // A name that release 0.4.0 can read has the arrival in its largest timestamp.
+    long timeMs = object.arrivalMs() < 0 ? object.maxTimestampMs() : object.arrivalMs();
+    return List.of(new Arrival(span.startOffset(), span.endOffset(), object.lastEpoch(), timeMs));
   }
 
   /** The aborted transactions that overlap a read, from the same source as its batches. */

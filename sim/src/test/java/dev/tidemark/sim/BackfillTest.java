@@ -65,6 +65,53 @@ class BackfillTest {
   }
 
   @Test
+  void aMirrorKeepsWhatItsSourceKeepsWhateverItsOwnRule() throws IOException {
+    LinkedClusters both = new LinkedClusters(CHECKS);
+    both.source.create(T, ALL);
+    both.createMirror(T, LogConfig.RETENTION_TIME, "record");
+    backfill(both.source);
+    both.mirror.runForMs(10_000);
+    assertThat(LinkedClusters.awaitLeader(both.mirror, T).highWatermark()).isPositive();
+    assertThat(startOffset(both.mirror)).isZero();
+
+    assertThat(setTime(both.source, ConfigResource.Type.TOPIC, "record")).isEqualTo(Errors.NONE);
+    both.mirror.await(() -> startOffset(both.mirror) > 0);
+  }
+
+  private static LinkedClusters promotedUnderKafkasRule() throws IOException {
+    LinkedClusters both = new LinkedClusters(CHECKS);
+    assertThat(setTime(both.mirror, ConfigResource.Type.BROKER, "record")).isEqualTo(Errors.NONE);
+    both.source.create(T, ALL);
+    backfill(both.source);
+    both.createMirror(T, "retention.ms", "60000");
+    both.awaitEqual(T);
+    LinkedClusters.setState(both.mirror, T, "writable");
+    both.mirror.runForMs(40_000);
+    assertThat(startOffset(both.mirror)).isZero();
+    return both;
+  }
+
+  @Test
+  void afterAPromotionTheClustersRuleAppliesOnlyToNewRecords() throws IOException {
+    ClusterDriver promoted = promotedUnderKafkasRule().mirror;
+    promoted.runForMs(25_000);
+    long copiedEnd = startOffset(promoted);
+    assertThat(copiedEnd).isPositive();
+
+    backfill(promoted);
+    promoted.runForMs(5_000);
+    assertThat(startOffset(promoted)).isGreaterThan(copiedEnd);
+  }
+
+  @Test
+  void aPromotedTopicsOwnRuleAppliesToCopiedRecordsToo() throws IOException {
+    ClusterDriver promoted = promotedUnderKafkasRule().mirror;
+    assertThat(setTime(promoted, ConfigResource.Type.TOPIC, "record")).isEqualTo(Errors.NONE);
+    promoted.runForMs(5_000);
+    assertThat(startOffset(promoted)).isPositive();
+  }
+
+  @Test
   void theReplayOfTheJournalAfterAKillDoesNotRestartTheRetention() throws IOException {
     ClusterDriver cluster = new ClusterDriver(1, 3, CHECKS);
     cluster.create(T, ALL, "retention.ms", "120000", "flush.messages", "1");

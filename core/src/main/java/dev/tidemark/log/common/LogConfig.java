@@ -27,6 +27,7 @@ public final class LogConfig implements Cloneable {
   private long retentionMs = 7 * DAY_MS;
   private long retentionBytes = -1;
   private boolean retentionByArrival = true;
+  private int copiedBelowEpoch = 0;
   private boolean delete = true;
   private boolean compact = false;
   private double minCleanableDirtyRatio = 0.5;
@@ -196,9 +197,18 @@ public final class LogConfig implements Cloneable {
     return with(s -> s.retentionMs = value);
   }
 
-  /** Whether retention applies, and counts from a record's arrival if its timestamp is older. */
-  public boolean expiresByArrival() {
-    return delete && retentionByArrival;
+  /**
+   * Whether retention applies, and counts from arrival if the timestamps are older.
+   *
+   * @param leaderEpoch that of the first record of a segment or an object; -1 if it is unknown
+   */
+  public boolean expiresByArrival(int leaderEpoch) {
+    return delete && (retentionByArrival || Math.max(0, leaderEpoch) < copiedBelowEpoch);
+  }
+
+  /** Records of lower leader epochs are a link's copies, and expire by arrival in any case. */
+  public LogConfig withCopiedBelowEpoch(int value) {
+    return with(s -> s.copiedBelowEpoch = value);
   }
 
   public LogConfig withRetentionByArrival(boolean value) {

@@ -231,10 +231,7 @@ final class FetchAttempt {
       data.setRecords(ReceivedRequest.NO_RECORDS);
     } else {
       if (reader.isMirror()) {
-        // Records from the bucket arrive at their copy, and go when the source deletes them.
-        List<Arrival> arrivals =
-            isHistory ? List.of() : partition.log().arrivals().toAnnounce(read);
-        PrivateField.ARRIVALS.put(data, Arrival.toBytes(arrivals));
+        PrivateField.ARRIVALS.put(data, Arrival.toBytes(log.arrivalsOf(read)));
       }
       bytes += read.length();
       historyBytes += isHistory ? read.length() : 0;

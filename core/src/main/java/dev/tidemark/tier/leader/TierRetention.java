@@ -167,7 +167,9 @@ final class TierRetention {
       if (object != null) { // a missing one goes with the next
         bytes -= object.bytes();
         long timeMs =
-            log.config().expiresByArrival() ? object.agesFromMs() : object.maxTimestampMs();
+            log.config().expiresByArrival(object.firstEpoch())
+                ? object.agesFromMs()
+                : object.maxTimestampMs();
         if (!applies || !isExpired(timeMs, bytes)) {
           break;
         }

@@ -136,7 +136,7 @@ final class Upload {
                 id,
                 nowMs,
                 hasField ? arrivalMs : -1,
-                !hasField && log.config().expiresByArrival() ? arrivalMs : -1,
+                !hasField && log.arrivals().countFrom(startOffset) ? arrivalMs : -1,
                 log.epochs().epochStarts(),
                 partBytes() / RANGES_PER_PART),
             parts,

@@ -63,6 +63,7 @@ final class MirrorConfigs {
             !COPIED.contains(one.getKey())
                 && !isAdopted(one.getKey(), one.getValue(), original, mirror));
     // Only to an existing mirror, whose creation would fail on a cluster below level 6.
+    // The value has no effect before the promotion.
     String time = original.configs().get(LogConfig.RETENTION_TIME);
     if (time != null && mirror != null && mirror.configs().containsKey(LogConfig.RETENTION_TIME)) {
       configs.put(LogConfig.RETENTION_TIME, time);

@@ -314,7 +314,7 @@ final class ReplicaContents {
         (batch, record) ->
             config.retentionMs() >= 0
                 && nowMs - record.timestamp() > config.retentionMs()
-                && (!config.expiresByArrival()
+                && (!config.expiresByArrival(batch.batch.partitionLeaderEpoch())
                     || record.timestamp() < 0
                     || model.mayHaveStayed(batch, config.retentionMs()));
     // One pass may delete a segment for the log's size, and then the next one for its age.
