@@ -46,11 +46,17 @@ final class PromoteCommand extends TopicsCommand {
           "Promote although a group whose offsets follow reads the topics at the source, or reads them here without those offsets.")
   boolean allowActiveGroups;
 
+  @Option(
+      names = "--allow-deleted-records",
+      description =
+          "Promote although a mirror has deleted records that are within their retention at the source.")
+  boolean allowDeletedRecords;
+
   @Override
   protected void validateArguments() throws CommandException {
-    if (force && (sourceStopped || allowActiveGroups)) {
+    if (force && (sourceStopped || allowActiveGroups || allowDeletedRecords)) {
       throw CommandException.usage(
-          "--force does not contact the source; remove --source-stopped and --allow-active-groups");
+          "--force does not contact the source; remove --source-stopped, --allow-active-groups and --allow-deleted-records");
     }
   }
 
@@ -200,6 +206,12 @@ final class PromoteCommand extends TopicsCommand {
       var current = requireIdleGroups(other, link.groups(), originals, allowActiveGroups);
       Polling polling = new Polling(timeout);
       polling.until(new ReadinessWait(local, other, originals, timeout));
+      if (!allowDeletedRecords) {
+        polling.until(() -> {
+          PromotionChecks.requireNoDeletedRecords(local, other, originals);
+          return null;
+        });
+      }
       offsets.prepare(current, polling);
     } catch (CommandException | IOException e) {
       throw CommandException.failed(
@@ -283,6 +295,7 @@ final class PromoteCommand extends TopicsCommand {
             .toList();
     List<TopicFacts> originals = SourceFence.originals(other, promoted);
     List<TopicPartition> unknown = new ArrayList<>();
+    List<LaterStarts> starts = new ArrayList<>();
     ForcedTopics records = new ForcedTopics(local, name);
     Set<String> forced = records.among(names);
     new Polling(SWITCH_TIMEOUT)
@@ -298,6 +311,7 @@ final class PromoteCommand extends TopicsCommand {
           unknown.clear();
           unknown.addAll(EpochEnds.inexact(local, copied));
           unknown.removeIf(key -> justDrained.contains(key.topic()));
+          starts.add(LaterStarts.find(local, other, originals, common));
           offsets.verify(common, forced);
           if (!longer.isEmpty()) {
             changes.difference(
@@ -309,12 +323,32 @@ final class PromoteCommand extends TopicsCommand {
     if (!changes.hasDifferences()) {
       records.remove(forced);
     }
+    boolean lacksRecords = report(starts.getLast(), justDrained, changes);
     if (!unknown.isEmpty()) {
       changes.note(
           "%s has deleted the records from before its promotion, so it is unknown whether the source has others."
               .formatted(Phrases.firstAndCount(unknown)));
     } else if (!changes.hasDifferences()) {
-      changes.note("Nothing was lost. Point the clients at this cluster.");
+      changes.note(
+          (lacksRecords ? "" : "Nothing was lost. ") + "Point the clients at this cluster.");
     }
+  }
+
+  /** Returns whether there was anything to report. */
+  private boolean report(LaterStarts starts, List<String> justDrained, Changes changes) {
+    // A topic that was promoted earlier may have deleted them on purpose.
+    if (!allowDeletedRecords
+        && starts.lost().stream().anyMatch(key -> justDrained.contains(key.topic()))) {
+      changes.difference(
+          "the topics are promoted, but %s; copy those records by hand"
+              .formatted(LaterStarts.clause(starts.lost(), "are")));
+    } else if (!starts.lost().isEmpty()) {
+      changes.note(LaterStarts.clause(starts.lost(), "are") + ".");
+    }
+    if (!starts.unknown().isEmpty()) {
+      changes.note(
+          LaterStarts.clause(starts.unknown(), "may be") + ". Copy them by hand if you need them.");
+    }
+    return !starts.lost().isEmpty() || !starts.unknown().isEmpty();
   }
 }

@@ -51,6 +51,17 @@ final class PromotionChecks {
     return originals;
   }
 
+  static void requireNoDeletedRecords(Site local, Site other, List<TopicFacts> originals)
+      throws CommandException, IOException, InterruptedException {
+    List<TopicPartition> lost =
+        LaterStarts.find(local, other, originals, EpochEnds.ofLogs(other, originals)).lost();
+    if (!lost.isEmpty()) {
+      throw CommandException.failed(
+          "the mirror %s; delete its topic here so that the link copies it again, or give --allow-deleted-records"
+              .formatted(LaterStarts.clause(lost, "are")));
+    }
+  }
+
   /** A fence at Tidemark starts a leader epoch, after which even a complete mirror must fetch. */
   static void requireNoFetchIfPaused(
       LinkConfig link, Site local, Site other, List<TopicFacts> originals)

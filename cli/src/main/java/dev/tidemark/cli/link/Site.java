@@ -18,6 +18,7 @@ import dev.tidemark.server.survey.ClusterCalls;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,9 @@ import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigsOptions;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
@@ -110,6 +113,15 @@ record Site(String side, AdminPool clients, ClusterCalls calls) {
   OffsetSites offsetsFrom(Site source, String link) {
     return new OffsetSites(
         source.offsets(), offsets(), calls, OffsetLedger.groupOf(link) + ".command");
+  }
+
+  /** {@code action} is followed by this cluster's name in errors. */
+  Map<TopicPartition, Long> listOffsets(String action, Map<TopicPartition, OffsetSpec> request)
+      throws IOException, InterruptedException {
+    Map<TopicPartition, Long> offsets = new HashMap<>();
+    await(action + " " + side, admin().listOffsets(request).all())
+        .forEach((key, found) -> offsets.put(key, found.offset()));
+    return offsets;
   }
 
   LeaderReports reports(Collection<TopicFacts> topics) throws IOException {

@@ -44,12 +44,7 @@ final class SourceHistory {
       throws IOException, InterruptedException {
     Map<TopicPartition, OffsetSpec> request = new HashMap<>();
     partitions.forEach(one -> request.put(one, spec));
-    Map<TopicPartition, Long> offsets = new HashMap<>();
-    Calls.await(
-            "size the tiered history of " + source.side(),
-            source.admin().listOffsets(request).all())
-        .forEach((key, found) -> offsets.put(key, found.offset()));
-    return offsets;
+    return source.listOffsets("size the tiered history of", request);
   }
 
   /**

@@ -1,6 +1,7 @@
 package dev.tidemark.server.survey;
 
 import dev.tidemark.protocol.FetchedPartitionData;
+import dev.tidemark.protocol.field.PrivateField;
 import dev.tidemark.server.call.Caller;
 import dev.tidemark.server.call.HistoryFetch;
 import java.io.IOException;
@@ -27,12 +28,33 @@ public final class BatchFetch {
   /** Returns up to 1 MiB of committed batches, or null at the high watermark. */
   public static @Nullable ByteBuffer from(
       Caller caller, Node leader, TopicPartition partition, long offset) throws IOException {
+    return FetchedPartitionData.recordsOf(
+        fetch(caller, leader, partition, offset, FETCH_BYTES, new FetchRequestData()));
+  }
+
+  /**
+   * Fetches one batch as a mirror does, with {@link PrivateField#ARRIVALS} if the leader has it.
+   */
+  public static PartitionData firstWithArrival(
+      Caller caller, Node leader, TopicPartition partition, long offset) throws IOException {
+    FetchRequestData request = new FetchRequestData();
+    PrivateField.ARRIVALS.putFlag(request);
+    return fetch(caller, leader, partition, offset, 1, request);
+  }
+
+  private static PartitionData fetch(
+      Caller caller,
+      Node leader,
+      TopicPartition partition,
+      long offset,
+      int maxBytes,
+      FetchRequestData request)
+      throws IOException {
     FetchPartition position =
         new FetchPartition()
             .setPartition(partition.partition())
             .setFetchOffset(offset)
-            .setPartitionMaxBytes(FETCH_BYTES);
-    FetchRequestData request = new FetchRequestData();
+            .setPartitionMaxBytes(maxBytes);
     request
         .topics()
         .add(new FetchTopic().setTopic(partition.topic()).setPartitions(List.of(position)));
@@ -46,9 +68,10 @@ public final class BatchFetch {
     if (data.errorCode() != Errors.NONE.code()) {
       throw new IOException(
           "reading %s at offset %d failed with %s."
-              .formatted(partition, offset, Errors.forCode(data.errorCode())));
+              .formatted(partition, offset, Errors.forCode(data.errorCode())),
+          Errors.forCode(data.errorCode()).exception());
     }
-    return FetchedPartitionData.recordsOf(data);
+    return data;
   }
 
   private static PartitionData send(Caller caller, Node leader, FetchRequestData request)
