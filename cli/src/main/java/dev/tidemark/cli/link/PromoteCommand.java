@@ -347,7 +347,8 @@ final class PromoteCommand extends TopicsCommand {
     }
     if (!starts.unknown().isEmpty()) {
       changes.note(
-          LaterStarts.clause(starts.unknown(), "may be") + ". Copy them by hand if you need them.");
+          LaterStarts.clause(starts.unknown(), "may be")
+              + ". If you need them, copy them by hand before a reversal.");
     }
     return !starts.lost().isEmpty() || !starts.unknown().isEmpty();
   }
