@@ -179,6 +179,11 @@ final class ReverseCommand extends TopicsCommand {
       }
       return null;
     });
+    List<TopicPartition> deleted = new ArrayList<>();
+    polling.until(() -> {
+      deleted.addAll(LaterStarts.find(other, local, topics, kept).lost());
+      return null;
+    });
     lowerOffsets(local.offsetsFrom(other, name), groups, topics, kept, changes);
     if (!changes.isDryRun() && !groups.isEmpty()) {
       letOffsetsFollow(local.offsets(), groups, topics, changes);
@@ -199,9 +204,14 @@ final class ReverseCommand extends TopicsCommand {
       lossy.forEach(one -> table.add(one.topic, one.partition, one.keptEndOffset, one.lostOffsets));
       table.print();
     }
+    if (!deleted.isEmpty()) {
+      changes.note(
+          "The other cluster has deleted the start of %s, and this one follows that."
+              .formatted(Phrases.firstAndCount(deleted)));
+    }
     if (!lossy.isEmpty()) {
       changes.note("The truncated records are kept; see 'tidemark lost-tail list'.");
-    } else if (unknown.isEmpty()) {
+    } else if (unknown.isEmpty() && deleted.isEmpty()) {
       changes.note("No record is lost.");
     }
   }

@@ -130,6 +130,11 @@ class LaterStartsTest {
           .contains("forever-0 has deleted records")
           .doesNotContain(NO_LOSS);
     }
+
+    source.link(mirror);
+    assertThat(source.run("link reverse l forever --dry-run", mirror).requireSuccess().out())
+        .contains("has deleted the start of forever-0")
+        .doesNotContain("No record is lost");
   }
 
   @Test
