@@ -323,7 +323,7 @@ class UpgradeFixturesTest {
           "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT");
       config.put("sasl.enabled.mechanisms", SecondReleaseState.MECHANISM.mechanismName());
     }
-    if (fixture.hasFifthReleaseState() && id == 1) {
+    if (fixture.hasFifthReleaseState() && id == 2) { // on node 1, it would need a login
       config.put("tidemark.schemas.listener", registryAddress());
     }
     config.put("node.id", "" + id);
