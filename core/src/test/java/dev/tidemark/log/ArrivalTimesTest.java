@@ -241,7 +241,7 @@ class ArrivalTimesTest {
   @Test
   void aBackfillOfYearsTakesOneSegment() throws Exception {
     for (int month = 100; month > 0; month--) {
-      append(0, startMs - month * 30 * DAY_MS);
+      append(0, startMs - month * 30L * DAY_MS);
     }
 
     assertThat(log.files().segmentCount()).isEqualTo(1);

@@ -80,9 +80,12 @@ class PowerCutIT {
   }
 
   @Test
-  void aReplicaLeadsAloneAfterAKillButNotAfterARemount() throws Exception {
+  void anUnsyncedReplicaLeadsAloneAfterAKillButNotAfterARemount() throws Exception {
     try (NodeCluster cluster = NodeCluster.startOnVolumes(3, FileSystem.XFS, "")) {
-      cluster.createTopic("t", List.of(1, 2), Map.of("min.insync.replicas", "2"));
+      cluster.createTopic(
+          "t",
+          List.of(1, 2),
+          Map.of("min.insync.replicas", "2", "flush.messages", "" + Long.MAX_VALUE));
       LoopVolume volume = cluster.node(1).volume();
       cluster.await(
           "a checkpoint", () -> Files.exists(volume.root().resolve("tidemark-checkpoint")));

@@ -226,7 +226,7 @@ public final class OpenFiles {
 
   /** Releases what {@link #watchVolume} has opened. */
   public void closeVolumes() {
-    for (Path dir : volumes.keySet()) {
+    for (Path dir : List.copyOf(volumes.keySet())) {
       Optional.ofNullable(volumes.remove(dir)).ifPresent(VolumeSync::close);
     }
   }
