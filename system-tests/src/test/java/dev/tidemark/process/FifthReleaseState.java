@@ -113,10 +113,10 @@ record FifthReleaseState(String bootstrap, String registry) {
   }
 
   private String read(String isolation) {
-    String line = "consume %s --from-beginning --exit-at-end --isolation-level %s";
-    return CommandUnderTest.against(bootstrap, "", line.formatted(TIERED, isolation))
-        .requireSuccess()
-        .out();
+    String line =
+        "consume %s --from-beginning --exit-at-end --isolation-level %s"
+            .formatted(TIERED, isolation);
+    return CommandUnderTest.against(bootstrap, "", line).requireSuccess().out();
   }
 
   /** The schemas keep their ids, versions and config, and a new one gets another id. */
