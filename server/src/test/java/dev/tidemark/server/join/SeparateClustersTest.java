@@ -3,6 +3,8 @@ package dev.tidemark.server.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.tidemark.logdir.NewClusterPermit;
+import dev.tidemark.server.fs.FileDirectory;
 import dev.tidemark.server.node.BrokerProcess;
 import dev.tidemark.server.node.FormatOptions;
 import dev.tidemark.testing.Await;
@@ -122,6 +124,7 @@ class SeparateClustersTest {
   @Test
   void aClusterOfSeveralNodesIsNotHeldUpByAListedAddressThatWasReused() throws Exception {
     String form = bothIn("tidemark.form");
+    NewClusterPermit.grant(new FileDirectory(nodes.disk(1)));
     nodes.startTogether(form, 1, 2);
     nodes.loseDisk(2);
     runAlone(2, null);
