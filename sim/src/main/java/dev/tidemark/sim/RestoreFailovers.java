@@ -91,7 +91,7 @@ final class RestoreFailovers {
     configs.put("retention.ms", "1");
     configs.put("internal.segment.bytes", String.valueOf(200 + randomness.nextInt(2_000)));
     if (randomness.chance(25)) {
-      configs.put("flush.messages", "1");
+      configs.put("flush.messages", "" + Long.MAX_VALUE);
     }
     cluster.requireTopic(PARTITION.topic(), 1, NODES, configs);
     cluster.scheduler.runForMs(TIMEOUT_MS);

@@ -36,6 +36,8 @@ final class TransactionOutages {
 
   private static final Map<String, String> CONFIGS =
       Map.of(
+          // Where every record is synced anyway, a marker needs no sync of its own.
+          "log.flush.interval.messages", "" + Long.MAX_VALUE,
           "offsets.topic.num.partitions", "1",
           "transaction.state.log.num.partitions", "2",
           "transaction.abort.timed.out.transaction.cleanup.interval.ms", "500");
