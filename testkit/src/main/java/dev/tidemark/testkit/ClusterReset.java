@@ -35,16 +35,15 @@ record ClusterReset(
   }
 
   private void clear() {
-    Set<String> deleted = new HashSet<>();
     cluster.run(() -> {
-      deleteTopics(nodes.any(), deleted);
+      deleteTopics(nodes.any());
       nodes.removeAddedBrokers();
       nodes.transactionalClients().clear();
     });
     for (Member broker : nodes.brokers()) {
       Set<String> _ =
           cluster.waitFor(
-              () -> cluster.call(() -> deleteTopics(cluster.node(broker.id()), deleted)),
+              () -> cluster.call(() -> deleteTopics(cluster.node(broker.id()))),
               Set::isEmpty,
               "the topics of broker " + broker.id());
       cluster.run(() -> cluster.node(broker.id()).dropLostTails());
@@ -53,19 +52,16 @@ record ClusterReset(
   }
 
   /**
-   * Returns the node's topics, which include groups and transactions. One may appear late, if its
-   * creation was under way.
+   * Returns the node's topics, which include groups and transactions. One may appear late or a
+   * second time, if its creation was under way.
    */
-  private Set<String> deleteTopics(EngineNode node, Set<String> deleted)
-      throws IOException, InterruptedException {
+  private Set<String> deleteTopics(EngineNode node) throws IOException, InterruptedException {
     Set<String> topics = new HashSet<>(node.topics());
     if (nodes.registry() != null) {
       topics.remove("_schemas"); // serializers cache its ids
     }
-    Set<String> others = new HashSet<>(topics);
-    others.removeAll(deleted);
-    if (deleted.addAll(others)) {
-      node.deleteTopics(others);
+    if (!topics.isEmpty()) {
+      node.deleteTopics(topics);
     }
     return topics;
   }

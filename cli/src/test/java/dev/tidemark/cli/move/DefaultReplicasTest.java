@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.tidemark.cli.CommandUnderTest;
 import dev.tidemark.cli.LocalNodes;
 import dev.tidemark.cli.cluster.DefaultReplicas;
+import dev.tidemark.cli.health.PrintedRemedies;
 import dev.tidemark.client.FenceTopic;
 import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.DefaultReplicaMarks;
@@ -165,9 +166,10 @@ class DefaultReplicasTest {
     assertThat(nodes.run("doctor").out()).doesNotContain("set-replication-factor");
     nodes.start(3);
     Await.until("the growth", () -> run("topic moves").out().contains("orders-0"));
-    assertThat(nodes.run("doctor").out())
-        .contains("$ tidemark topic moves")
-        .doesNotContain("set-replication-factor");
+    assertThat(nodes.run("doctor").out()).doesNotContain("set-replication-factor");
+    var remedies = new PrintedRemedies(() -> nodes.run(PrintedRemedies.DOCTOR).json());
+    assertThat(remedies.follow("single-replica", "topic moves").requireSuccess().out())
+        .contains("orders-0");
     assertThat(run("balance").out()).contains(HealingConfig.THROTTLED_RATE);
 
     run("config set --cluster " + HealingConfig.THROTTLED_RATE + "=50000000");

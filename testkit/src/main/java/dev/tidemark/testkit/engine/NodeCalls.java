@@ -58,7 +58,12 @@ final class NodeCalls {
 
   void deleteTopics(Set<String> names) throws IOException {
     var request = AdminRequests.deleteTopics(names, 6).setTimeoutMs(TIMEOUT_MS);
-    alter(request, 6, topic -> "topic " + topic + " cannot be deleted");
+    for (var one : AdminErrors.of(send(ApiKeys.DELETE_TOPICS, (short) 6, request))) {
+      if (one.error() != Errors.UNKNOWN_TOPIC_OR_PARTITION) {
+        require(
+            "topic " + one.resource() + " cannot be deleted", one.error().code(), one.message());
+      }
+    }
   }
 
   void promote(String topic) throws IOException {

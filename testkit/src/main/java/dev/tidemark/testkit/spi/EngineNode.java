@@ -156,7 +156,7 @@ public interface EngineNode {
   /** Returns the names of all topics in this node's metadata, including internal ones. */
   Set<String> topics() throws IOException, InterruptedException;
 
-  /** Deletes topics. */
+  /** Deletes those of the topics that exist. */
   void deleteTopics(Set<String> names) throws IOException;
 
   /** Makes a mirror writable; throws IllegalArgumentException for another topic. */
