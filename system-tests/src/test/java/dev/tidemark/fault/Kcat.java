@@ -33,7 +33,7 @@ public final class Kcat implements AutoCloseable {
       Stream.of(
               "security.protocol=" + connection.get("security.protocol"),
               "ssl.ca.location=" + connection.get("ssl.truststore.location"),
-              "sasl.mechanism=PLAIN", // SCRAM needs librdkafka 2.6.1
+              "sasl.mechanism=" + connection.get("sasl.mechanism"),
               "sasl.username=" + TestSecurity.USER,
               "sasl.password=" + TestSecurity.password(TestSecurity.USER))
           .forEach(config -> command.addAll(List.of("-X", config)));

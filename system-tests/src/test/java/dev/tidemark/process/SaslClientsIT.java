@@ -91,10 +91,8 @@ class SaslClientsIT {
 
     assertThat(kcat("PLAIN", PASSWORD).exitCode()).isZero();
     assertThat(kcat("PLAIN", "guess").err()).contains("Invalid username or password");
-    assertThat(kcat("SCRAM-SHA-512", PASSWORD))
-        .satisfiesAnyOf(
-            current -> assertThat(current.exitCode()).isZero(),
-            old -> assertThat(old.err()).contains("librdkafka before 2.6.1"));
+    assertThat(kcat("SCRAM-SHA-512", PASSWORD).exitCode()).isZero();
+    assertThat(kcat("SCRAM-SHA-512", "guess").err()).contains("invalid credentials");
   }
 
   private static Ran kcat(String mechanism, String password) throws Exception {

@@ -17,20 +17,14 @@ import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
-import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
 import org.apache.kafka.common.security.oauthbearer.DefaultJwtValidator;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler;
 import org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerSaslServer;
 import org.apache.kafka.common.security.plain.internals.PlainSaslServer;
 import org.apache.kafka.common.security.plain.internals.PlainServerCallbackHandler;
-import org.apache.kafka.common.security.scram.internals.ScramMechanism;
-import org.apache.kafka.common.security.scram.internals.ScramMessages.ClientFinalMessage;
-import org.apache.kafka.common.security.scram.internals.ScramMessages.ServerFirstMessage;
-import org.apache.kafka.common.security.scram.internals.ScramSaslServer;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.image.ScramImage;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Creates kafka-clients' SASL servers for one listener's mechanisms, and owns their callback
@@ -145,7 +139,7 @@ public final class ListenerMechanisms implements SaslMechanisms, AutoCloseable {
       return switch (mechanism) {
         case PLAIN -> new PlainSaslServer(handler);
         case OAUTHBEARER -> new OAuthBearerSaslServer(handler);
-        default -> new ExplainingScramServer(mechanism, handler);
+        default -> TwoNonceScramServer.of(mechanism, handler);
       };
     } catch (NoSuchAlgorithmException e) {
       throw new SaslException("This JVM cannot run " + mechanism, e);
@@ -155,33 +149,5 @@ public final class ListenerMechanisms implements SaslMechanisms, AutoCloseable {
   @Override
   public void close() {
     mechanisms.values().forEach(mechanism -> mechanism.handler().close());
-  }
-
-  /** Reports a known client bug that would otherwise look like a wrong password. */
-  private static final class ExplainingScramServer extends ScramSaslServer {
-    private @Nullable String nonce;
-
-    ExplainingScramServer(String mechanism, AuthenticateCallbackHandler handler)
-        throws NoSuchAlgorithmException {
-      super(ScramMechanism.forMechanismName(mechanism), Map.of(), handler);
-    }
-
-    @Override
-    public byte[] evaluateResponse(byte[] response) throws SaslException {
-      try {
-        byte[] challenge = super.evaluateResponse(response);
-        if (nonce == null) {
-          nonce = new ServerFirstMessage(challenge).nonce();
-        }
-        return challenge;
-      } catch (SaslException e) {
-        if (nonce != null && !nonce.equals(new ClientFinalMessage(response).nonce())) {
-          throw new SaslAuthenticationException(
-              "The client sent a wrong SCRAM nonce, as librdkafka before 2.6.1 does; upgrade it, or use PLAIN",
-              e);
-        }
-        throw e;
-      }
-    }
   }
 }
