@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * See docs/internals/decisions/0046-the-lease-is-a-shortcut.md.
  */
 public final class LeaderRouting {
+  /** The software name in the ApiVersions requests of Kafka's Java clients. */
+  public static final String JAVA_CLIENT = "apache-kafka-java";
+
   /**
    * Clients back off for up to this long after disconnects that follow each other faster, which
    * would stall the partitions that this broker still serves.
@@ -31,6 +34,19 @@ public final class LeaderRouting {
   public LeaderRouting(int nodeId, Refusals refusals) {
     this.nodeId = nodeId;
     this.refusals = refusals;
+  }
+
+  /**
+   * Java's consumer reconnects to fetch from its last leader, and then asks for leaders there again
+   * if that node id is listed. Such a client gets this broker's address under {@link #aliasOf}.
+   */
+  public static boolean returnsToItsLastLeader(Request request) {
+    return request.client().software().softwareName().equals(JAVA_CLIENT);
+  }
+
+  /** Negative, like the ids that Java gives its bootstrap servers, and so never verified. */
+  public static int aliasOf(int nodeId) {
+    return Integer.MIN_VALUE + nodeId;
   }
 
   /** Whether a response must not name the partition's leader. */

@@ -22,6 +22,7 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an application sees of network faults, with the default timeouts and in virtual time. */
@@ -176,7 +177,7 @@ class NetworkCutTest {
   }
 
   @Test
-  void theMetadataOfABrokerThatIsCutOffDoesNotReferToIt() throws IOException {
+  void aBrokerThatIsCutOffListsItselfButLeadsNothing() throws IOException {
     start(1, false);
     ClusterNode broker = watched.active();
     forEachPeer(broker, cluster.network::cut);
@@ -185,15 +186,33 @@ class NetworkCutTest {
     MetadataResponseData response = cluster.metadata(broker.id(), "t");
 
     List<Integer> listed = response.brokers().stream().map(one -> one.nodeId()).toList();
-    assertThat(listed).hasSize(2).doesNotContain(broker.id()).contains(response.controllerId());
+    assertThat(listed).containsExactly(1, 2, 3);
     assertThat(leadersOf(response, "t")).contains(-1).doesNotContain(broker.id());
+  }
+
+  @ParameterizedTest
+  @EnumSource(Work.class)
+  void aClientResumesWithoutTheBrokerThatDiedDuringMaintenance(Work work) throws IOException {
+    start(1, false);
+    List<RoutingClient> clients = clients(cluster.node(3), work);
+    cluster.node(1).stop();
+    watched.msUntil(() -> cluster.node(1).isStopped());
+    watched.runForMs(1_000);
+    cluster.node(2).kill();
+    watched.runForMs(35_000);
+    int before = clients.getFirst().successes();
+
+    cluster.node(1).start();
+    watched.runForMs(15_000);
+
+    assertThat(clients.getFirst().successes()).isGreaterThan(before);
   }
 
   /**
    * Kafka lists no fenced broker either, and a client without errors asks only every five minutes.
    */
   @Test
-  void aClientThatKnowsOnlyADeadBrokerBootstrapsAgain() throws IOException {
+  void aClientThatKnowsOnlyADeadBrokerResumesAfterItsRestart() throws IOException {
     watched = WatchedCluster.withOneVoter(1);
     cluster = watched.cluster;
     create(TOPIC, List.of(2, 1, 3), Map.of("min.insync.replicas", "1"));

@@ -78,17 +78,16 @@ final class MetadataResponseBuilder {
   }
 
   /**
-   * A broker that sends a client elsewhere also leaves itself out. Java's consumer would otherwise
-   * reconnect to fetch from its last leader, and then ask there again.
+   * A broker that sends a client elsewhere names itself as no leader. It still lists its address,
+   * since clients replace their list of brokers, and all others may be down.
    */
   private MetadataResponseData routed(MetadataResponseData response) {
     if (!wantsRecordedLeaders
         && response.brokers().size() > 1
         && response.topics().stream().anyMatch(topic -> !topic.partitions().isEmpty())
         && routing.sendElsewhere(request, !lacksOnlyATopic(response))) {
-      response.brokers().removeIf(broker -> broker.nodeId() == nodes.nodeId());
-      if (response.controllerId() == nodes.nodeId()) {
-        response.setControllerId(response.brokers().iterator().next().nodeId());
+      if (LeaderRouting.returnsToItsLastLeader(request)) {
+        listUnderAlias(response);
       }
       response.topics().stream()
           .flatMap(topic -> topic.partitions().stream())
@@ -96,6 +95,17 @@ final class MetadataResponseBuilder {
           .forEach(one -> one.setErrorCode(Errors.LEADER_NOT_AVAILABLE.code()).setLeaderId(-1));
     }
     return response;
+  }
+
+  private void listUnderAlias(MetadataResponseData response) {
+    MetadataResponseBroker self = response.brokers().find(nodes.nodeId());
+    if (self != null) {
+      response.brokers().remove(self);
+      response.brokers().add(self.setNodeId(LeaderRouting.aliasOf(nodes.nodeId())));
+    }
+    if (response.controllerId() == nodes.nodeId()) {
+      response.setControllerId(response.brokers().iterator().next().nodeId());
+    }
   }
 
   /** Such a client asks every second although it has all its leaders, and this broker is one. */
@@ -202,11 +212,13 @@ final class MetadataResponseBuilder {
   }
 
   /**
-   * The unfenced brokers, or else all. The last broker still responds while it shuts down. After a
-   * response without brokers, librdkafka never connects again, and any broker may start first.
+   * The unfenced brokers and this one, which is known to be alive, or all if none is unfenced. The
+   * last broker still responds while it shuts down, and any broker may start first.
    */
   private List<ClusterNodes.BrokerNode> listedBrokers() {
-    List<ClusterNodes.BrokerNode> unfenced = nodes.all(listener, false);
-    return unfenced.isEmpty() ? nodes.all(listener, true) : unfenced;
+    List<ClusterNodes.BrokerNode> all = nodes.all(listener, true);
+    return all.stream().allMatch(ClusterNodes.BrokerNode::fenced)
+        ? all
+        : all.stream().filter(one -> !one.fenced() || one.node().id() == nodes.nodeId()).toList();
   }
 }

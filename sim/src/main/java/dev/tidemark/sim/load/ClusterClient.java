@@ -306,7 +306,14 @@ final class ClusterClient {
 
   private PeerConnection connect(int nodeId, int port) {
     return new PeerConnection(
-        new VirtualDialer(shard), shard.timers(), name, cluster.hostOf(nodeId), port);
+        new VirtualDialer(shard), shard.timers(), name, cluster.hostOf(nodeOf(nodeId)), port);
+  }
+
+  /**
+   * The node at the address that a Metadata response lists under this id, which may be an alias.
+   */
+  static int nodeOf(int listedId) {
+    return listedId & Integer.MAX_VALUE;
   }
 
   /** Refreshes the leaders from a random node, unless a recent request is still in flight. */

@@ -1,5 +1,6 @@
 package dev.tidemark.sim.load;
 
+import dev.tidemark.api.LeaderRouting;
 import dev.tidemark.sim.ClusterNode;
 import dev.tidemark.sim.SimulatedCluster;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -23,13 +25,15 @@ import org.jspecify.annotations.Nullable;
  * A client of one partition that finds its broker as Kafka's Java client does, with the default
  * timeouts. It asks only the listed brokers to which it is connected, as long as there is one, and
  * believes them. It connects to a leader when it needs it, and has no other knowledge of the
- * cluster. Brokers list only those that are not fenced, so all listed ones may be gone later. It
- * then bootstraps again, as Java does since 4.0 (KIP-899).
+ * cluster. Like most clients, it never bootstraps again. Its application is restarted only where
+ * Kafka would leave no way back either: when the listed brokers and the one that listed them are
+ * all gone.
  */
 public final class RoutingClient {
   private static final long REQUEST_TIMEOUT_MS = 30_000;
   private static final long MIN_BACKOFF_MS = 100;
   private static final long MAX_BACKOFF_MS = 1_000;
+  private static final int API_VERSIONS_VERSION = 3;
   private static final int METADATA_VERSION = 12;
   private static final int FIND_COORDINATOR_VERSION = 4;
   private static final int NONE = -1;
@@ -50,6 +54,7 @@ public final class RoutingClient {
   private final Map<Integer, Long> failedAtNs = new HashMap<>();
   private final List<Integer> bootstrapServers;
   private List<Integer> listed;
+  private int listedBy = NONE;
   private int leader = NONE;
   private int leaderEpoch = NONE;
   private long backoffMs = MIN_BACKOFF_MS;
@@ -140,11 +145,21 @@ public final class RoutingClient {
     int asked = ready.isEmpty() ? leastRecentlyTried() : client.pick(ready);
     if (work == Work.COMMIT) {
       var request = new FindCoordinatorRequestData().setCoordinatorKeys(List.of(GROUP));
-      call(asked, ApiKeys.FIND_COORDINATOR, FIND_COORDINATOR_VERSION, request, this::onLookedUp);
+      call(
+          asked,
+          ApiKeys.FIND_COORDINATOR,
+          FIND_COORDINATOR_VERSION,
+          request,
+          response -> onLookedUp(asked, response));
     } else {
       var request = new MetadataRequestData().setAllowAutoTopicCreation(false);
       request.topics().add(new MetadataRequestData.MetadataRequestTopic().setName(client.topic()));
-      call(asked, ApiKeys.METADATA, METADATA_VERSION, request, this::onLookedUp);
+      call(
+          asked,
+          ApiKeys.METADATA,
+          METADATA_VERSION,
+          request,
+          response -> onLookedUp(asked, response));
     }
   }
 
@@ -157,13 +172,14 @@ public final class RoutingClient {
         .orElseThrow();
   }
 
-  private void onLookedUp(@Nullable ApiMessage response) {
+  private void onLookedUp(int asked, @Nullable ApiMessage response) {
     int before = leader;
     if (response instanceof FindCoordinatorResponseData found) {
       leader = found.coordinators().isEmpty() ? NONE : found.coordinators().get(0).nodeId();
     } else if (response instanceof MetadataResponseData metadata) {
       if (!metadata.brokers().isEmpty()) {
         listed = metadata.brokers().stream().map(broker -> broker.nodeId()).toList();
+        listedBy = ClusterClient.nodeOf(asked);
       }
       metadata.topics().stream()
           .flatMap(topic -> topic.partitions().stream())
@@ -178,13 +194,14 @@ public final class RoutingClient {
     client.after(backoffMs, this::next);
   }
 
-  /** Java bootstraps again only while every broker that it knows is in its reconnect backoff. */
   private void onFailed(int nodeId) {
     connected.remove(nodeId);
     long nowNs = client.nowNs();
     failedAtNs.put(nodeId, nowNs);
     failedAtNs.values().removeIf(atNs -> nowNs - atNs > MAX_BACKOFF_MS * 1_000_000);
-    if (failedAtNs.keySet().containsAll(listed) && listed.stream().noneMatch(connected::contains)) {
+    if (failedAtNs.keySet().containsAll(listed)
+        && listed.stream().noneMatch(connected::contains)
+        && failedAtNs.keySet().stream().anyMatch(id -> ClusterClient.nodeOf(id) == listedBy)) {
       listed = bootstrapServers;
       leader = NONE;
     }
@@ -199,6 +216,12 @@ public final class RoutingClient {
     if (connected.add(nodeId)) {
       connectedAtNs.put(nodeId, client.nowNs());
       client.whenDisconnected(nodeId, () -> connected.remove(nodeId));
+      var hello =
+          new ApiVersionsRequestData()
+              .setClientSoftwareName(LeaderRouting.JAVA_CLIENT)
+              .setClientSoftwareVersion("3.4.1");
+      client.call(
+          nodeId, ApiKeys.API_VERSIONS, API_VERSIONS_VERSION, hello, REQUEST_TIMEOUT_MS, _ -> {});
     }
     client.call(
         nodeId,
