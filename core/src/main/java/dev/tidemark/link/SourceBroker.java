@@ -23,7 +23,8 @@ final class SourceBroker {
 
   SourceBroker(SourceCluster source, HostPort address, Dialer dialer) {
     LinkContext context = source.context();
-    String clientId = "tidemark-link-%s-%d".formatted(source.config().name(), context.nodeId());
+    String clientId =
+        PrivateName.LINK_CLIENT.text() + source.config().name() + "-" + context.nodeId();
     this.shard = context.shard();
     // Separate connections, since a response waits behind a Fetch that waits for records.
     this.queryConnection =

@@ -1,18 +1,24 @@
 package dev.tidemark.log;
 
+import dev.tidemark.env.FileSlice;
+import dev.tidemark.env.JoinedSlices;
+import dev.tidemark.env.LogFile;
 import dev.tidemark.log.common.AbortedTxn;
 import dev.tidemark.log.common.CorruptLogException;
 import dev.tidemark.log.common.LogOffsetOutOfRangeException;
 import dev.tidemark.log.common.LogRead;
+import dev.tidemark.log.common.LogRead.Batches;
 import dev.tidemark.log.common.TimestampedOffset;
 import dev.tidemark.log.segment.BatchCursor;
 import dev.tidemark.log.segment.BatchScanner;
+import dev.tidemark.log.segment.EmptyBatches;
 import dev.tidemark.log.segment.OffsetSearch;
 import dev.tidemark.log.segment.ReadEnd;
 import dev.tidemark.log.segment.Segment;
 import dev.tidemark.log.segment.TimeIndex;
 import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.protocol.batch.BatchRecords;
+import dev.tidemark.shard.Failures;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -39,6 +45,16 @@ public final class LogReader {
 
   LogRead read(long startOffset, int maxBytes, boolean atLeastOneBatch, long endOffsetExclusive)
       throws LogOffsetOutOfRangeException, IOException {
+    return read(startOffset, maxBytes, atLeastOneBatch, endOffsetExclusive, Batches.AS_STORED);
+  }
+
+  LogRead read(
+      long startOffset,
+      int maxBytes,
+      boolean atLeastOneBatch,
+      long endOffsetExclusive,
+      Batches wanted)
+      throws LogOffsetOutOfRangeException, IOException {
     if (startOffset < state.logStartOffset() || startOffset > state.logEndOffset()) {
       throw new LogOffsetOutOfRangeException(
           state.id, startOffset, state.logStartOffset(), state.logEndOffset());
@@ -53,11 +69,17 @@ public final class LogReader {
       index++;
       position = 0;
     }
-    return readFrom(index, position, startOffset, maxBytes, atLeastOneBatch, end);
+    return readFrom(index, position, startOffset, maxBytes, atLeastOneBatch, end, wanted);
   }
 
   private LogRead readFrom(
-      int index, int position, long startOffset, int maxBytes, boolean atLeastOne, long end)
+      int index,
+      int position,
+      long startOffset,
+      int maxBytes,
+      boolean atLeastOne,
+      long end,
+      Batches wanted)
       throws IOException {
     Segment segment = state.segments.get(index);
     long segmentEnd = state.segments.endOffset(index, state.logEndOffset());
@@ -81,14 +103,37 @@ public final class LogReader {
       // The slice is sent unread, so nothing else would detect a short file.
       segment.requireFileSize(segment.file().size());
     }
-    int length = limit - position;
+    FileSlice slice;
+    if (wanted == Batches.AS_STORED || segment.emptyBatches().areAbsentFrom(position)) {
+      slice = segment.file().slice(position, limit - position);
+    } else {
+      EmptyBatches.Found found = segment.emptyBatches().runsIn(segment.file(), position, limit);
+      if (found.end() < limit) {
+        int bytes = found.end() - position;
+        nextOffset = ReadEnd.find(segment, position, startOffset, bytes, true).nextOffset();
+      }
+      slice = sliceOf(segment.file(), found.runs());
+    }
     return new LogRead(
-        segment.file().slice(position, length),
-        length,
+        slice,
+        slice == null ? 0 : slice.length(),
         startOffset,
         nextOffset,
         state.logStartOffset(),
         state.logEndOffset());
+  }
+
+  private static @Nullable FileSlice sliceOf(LogFile file, List<EmptyBatches.Run> runs)
+      throws IOException {
+    List<FileSlice> pieces = new ArrayList<>(runs.size());
+    Failures.runOrUndo(
+        () -> {
+          for (EmptyBatches.Run run : runs) {
+            pieces.add(file.slice(run.start(), run.end() - run.start()));
+          }
+        },
+        () -> pieces.forEach(FileSlice::release));
+    return pieces.isEmpty() ? null : JoinedSlices.of(pieces);
   }
 
   private LogRead emptyRead(long startOffset) {

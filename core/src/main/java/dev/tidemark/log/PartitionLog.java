@@ -11,6 +11,7 @@ import dev.tidemark.log.common.LogConfig;
 import dev.tidemark.log.common.LogId;
 import dev.tidemark.log.common.LogOffsetOutOfRangeException;
 import dev.tidemark.log.common.LogRead;
+import dev.tidemark.log.common.LogRead.Batches;
 import dev.tidemark.log.common.SegmentRollingException;
 import dev.tidemark.log.file.FileNames;
 import dev.tidemark.log.file.NewLogDirectory;
@@ -283,9 +284,20 @@ public final class PartitionLog implements AutoCloseable {
   public LogRead read(
       long startOffset, int maxBytes, boolean atLeastOneBatch, long endOffsetExclusive)
       throws LogOffsetOutOfRangeException, IOException {
+    return read(startOffset, maxBytes, atLeastOneBatch, endOffsetExclusive, Batches.AS_STORED);
+  }
+
+  /** The same for the batches that are wanted. */
+  public LogRead read(
+      long startOffset,
+      int maxBytes,
+      boolean atLeastOneBatch,
+      long endOffsetExclusive,
+      Batches wanted)
+      throws LogOffsetOutOfRangeException, IOException {
     requireOpen();
     try {
-      return reader().read(startOffset, maxBytes, atLeastOneBatch, endOffsetExclusive);
+      return reader().read(startOffset, maxBytes, atLeastOneBatch, endOffsetExclusive, wanted);
     } catch (IOException e) {
       throw status.readFailed(e);
     }

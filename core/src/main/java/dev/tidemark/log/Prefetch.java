@@ -147,12 +147,16 @@ public final class Prefetch {
     return ready == Ready.NOW ? nextReady : ready;
   }
 
-  /** Whether compaction may have removed the rest of a segment, so that the read skips it. */
+  /** Whether the rest of a segment may have no records, so that the read skips it. */
   private static boolean mayEndBelow(LogState state, int index, long offset) throws IOException {
     Segment segment = state.segments.get(index);
-    if (!state.config().compact()
-        || index == state.segments.count() - 1
-        || state.positions().get(offset, segment.baseOffset()) >= 0) {
+    int cached = state.positions().get(offset, segment.baseOffset());
+    boolean hasRecords =
+        cached >= 0
+            ? segment.size() - cached > BatchScanner.SHORT_SCAN_BYTES
+                || segment.emptyBatches().areAbsentFrom(cached)
+            : !state.config().compact() && segment.emptyBatches().areAbsentFrom(0);
+    if (hasRecords || index == state.segments.count() - 1) {
       return false;
     }
     OffsetIndex offsets = segment.offsetIndex();

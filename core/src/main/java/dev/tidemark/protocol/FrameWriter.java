@@ -1,5 +1,7 @@
 package dev.tidemark.protocol;
 
+import dev.tidemark.env.FileSlice;
+import dev.tidemark.env.JoinedSlices;
 import dev.tidemark.env.OutboundFrame;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -45,7 +47,9 @@ final class FrameWriter implements Writable {
     switch (records) {
       case FileRecords file -> {
         endPart();
-        parts.add(new OutboundFrame.Slice(file.slice()));
+        for (FileSlice piece : JoinedSlices.piecesOf(file.slice())) {
+          parts.add(new OutboundFrame.Slice(piece));
+        }
       }
       case MemoryRecords memory -> {
         endPart();

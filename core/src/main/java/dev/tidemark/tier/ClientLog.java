@@ -9,11 +9,13 @@ import dev.tidemark.log.common.AbortedTxn;
 import dev.tidemark.log.common.LogId;
 import dev.tidemark.log.common.LogOffsetOutOfRangeException;
 import dev.tidemark.log.common.LogRead;
+import dev.tidemark.log.common.LogRead.Batches;
 import dev.tidemark.log.common.TimestampedOffset;
 import dev.tidemark.log.epoch.EpochEnd;
 import dev.tidemark.log.epoch.EpochStart;
 import dev.tidemark.log.manifest.Arrival;
 import dev.tidemark.metadata.TierMark;
+import dev.tidemark.protocol.batch.GapMarker;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.shard.Failures;
@@ -30,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * throws {@link HistoryException}, so nothing here waits for the bucket.
  */
 public final class ClientLog {
+  /** Bounds the work for one partition of a fetch. */
+  private static final int MAX_READS_WITHOUT_RECORDS = 64;
+
   private final PartitionReplica replica;
   private final PartitionLog log;
   private final LogId id;
@@ -86,30 +91,60 @@ public final class ClientLog {
   /** See {@link PartitionLog#read}. */
   public LogRead read(long offset, int maxBytes, boolean atLeastOneBatch, long endOffsetExclusive)
       throws LogOffsetOutOfRangeException, IOException {
+    return read(offset, maxBytes, atLeastOneBatch, endOffsetExclusive, Batches.AS_STORED);
+  }
+
+  private LogRead read(
+      long offset, int maxBytes, boolean atLeastOneBatch, long endOffsetExclusive, Batches wanted)
+      throws LogOffsetOutOfRangeException, IOException {
     if (offset < startOffset()) {
       throw new LogOffsetOutOfRangeException(id, offset, startOffset(), log.logEndOffset());
     }
     if (!isHistory(offset)) {
-      return log.read(offset, maxBytes, atLeastOneBatch, endOffsetExclusive);
+      return log.read(offset, maxBytes, atLeastOneBatch, endOffsetExclusive, wanted);
     }
     if (offset >= endOffsetExclusive) {
       return result(null, offset, offset);
     }
     List<Catalog.Span> spans = spansFrom(offset);
     Catalog.Span span = spans.get(0);
-    RangeReader reader = new RangeReader(downloads(), id, offset);
+    RangeReader reader = new RangeReader(downloads(), id, offset, wanted);
     long end = Math.min(endOffsetExclusive, span.endOffset());
     FileSlice slice =
         reader.read(downloads().objectOf(id, mark, span), end, maxBytes, atLeastOneBatch);
     if (slice == null) {
       // A truncation may have ended the span in a gap that compaction left.
       return reader.stoppedAtOffset() >= span.endOffset()
-          ? read(span.endOffset(), maxBytes, atLeastOneBatch, endOffsetExclusive)
-          : result(null, offset, offset);
+          ? read(span.endOffset(), maxBytes, atLeastOneBatch, endOffsetExclusive, wanted)
+          : result(null, offset, reader.nextOffset());
     }
     requireNonNull(tiers).badObjects().onRead(id, reader.nextOffset(), span.endOffset());
     Failures.runOrUndo(() -> reader.readAhead(spans, log.logStartOffset()), slice::release);
     return result(slice, offset, reader.nextOffset());
+  }
+
+  /**
+   * Reads for an application's consumer, which gets no empty batch. The result may start later than
+   * {@code offset}. If only empty batches are there, it is a {@link GapMarker}.
+   */
+  public LogRead readRecords(
+      long offset, int maxBytes, boolean atLeastOneBatch, long endOffsetExclusive)
+      throws LogOffsetOutOfRangeException, IOException {
+    long next = offset;
+    for (int i = 0; i < MAX_READS_WITHOUT_RECORDS; i++) {
+      LogRead read =
+          read(next, maxBytes, atLeastOneBatch, endOffsetExclusive, Batches.WITH_RECORDS);
+      if (!read.isEmpty() || read.nextOffset() == offset) {
+        return read;
+      } else if (read.nextOffset() == next) {
+        break;
+      }
+      next = read.nextOffset();
+    }
+    ByteBuffer marker = GapMarker.of(offset, next, epochForOffset(next - 1));
+    return atLeastOneBatch || (next >= endOffsetExclusive && marker.remaining() <= maxBytes)
+        ? result(new HeapSlice(List.of(marker), 0), next, next)
+        : result(null, offset, offset);
   }
 
   private LogRead result(@Nullable FileSlice slice, long offset, long nextOffset) {

@@ -2,6 +2,7 @@ package dev.tidemark.tier;
 
 import dev.tidemark.env.FileSlice;
 import dev.tidemark.log.common.LogId;
+import dev.tidemark.log.common.LogRead.Batches;
 import dev.tidemark.protocol.batch.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ final class RangeReader {
   private final Downloads downloads;
   private final RangeCache cache;
   private final LogId log;
+  private final Batches wanted;
   private final List<ByteBuffer> parts = new ArrayList<>();
   private final List<CachedRange> sources = new ArrayList<>();
   private long nextOffset;
@@ -26,7 +28,8 @@ final class RangeReader {
   private boolean hasFinishedRange;
   private long stoppedAtOffset = -1;
 
-  RangeReader(Downloads downloads, LogId log, long offset) {
+  RangeReader(Downloads downloads, LogId log, long offset, Batches wanted) {
+    this.wanted = wanted;
     this.downloads = downloads;
     this.cache = downloads.ranges();
     this.log = log;
@@ -84,23 +87,37 @@ final class RangeReader {
     while (batch.wrap(batches, from).lastOffset() < nextOffset) {
       from += (int) batch.sizeInBytes();
     }
+    int partsBefore = parts.size();
     int to = from;
     while (to < batches.limit() && stoppedAtOffset < 0) {
       batch.wrap(batches, to);
-      if (batch.lastOffset() < endOffset
-          && (bytes + batch.sizeInBytes() <= maxBytes || (atLeastOne && bytes == 0))) {
-        to += (int) batch.sizeInBytes();
-        bytes += (int) batch.sizeInBytes();
-        nextOffset = batch.lastOffset() + 1;
-      } else {
+      int size = (int) batch.sizeInBytes();
+      boolean isLeftOut = wanted == Batches.WITH_RECORDS && batch.isEmpty();
+      boolean fits = isLeftOut || (long) bytes + size <= maxBytes || (atLeastOne && bytes == 0);
+      if (batch.lastOffset() >= endOffset || !fits) {
         stoppedAtOffset = batch.baseOffset();
+        break;
       }
+      if (isLeftOut) {
+        addPart(batches, from, to);
+        from = to + size;
+      } else {
+        bytes += size;
+      }
+      to += size;
+      nextOffset = batch.lastOffset() + 1;
     }
-    if (to > from) {
-      parts.add(batches.slice(from, to - from));
+    addPart(batches, from, to);
+    if (parts.size() > partsBefore) {
       sources.add(entry);
     }
     return to == batches.limit();
+  }
+
+  private void addPart(ByteBuffer batches, int from, int to) {
+    if (to > from) {
+      parts.add(batches.slice(from, to - from));
+    }
   }
 
   /**

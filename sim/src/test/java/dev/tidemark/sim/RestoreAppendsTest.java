@@ -4,23 +4,32 @@ import static dev.tidemark.sim.RestoreFailovers.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.protocol.batch.BatchFilter;
+import dev.tidemark.protocol.batch.GapMarker;
 import dev.tidemark.protocol.field.RestoreField;
+import dev.tidemark.sim.load.PartitionFetch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.requests.FetchResponse;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The leader's side of a restore. */
 class RestoreAppendsTest {
@@ -124,6 +133,49 @@ class RestoreAppendsTest {
         .isEqualTo(Errors.INVALID_RECORD);
     assertThat(restore(batch(0).put(68, (byte) 9))).isEqualTo(Errors.CORRUPT_MESSAGE);
     assertThat(restore(batch(5))).isEqualTo(0L);
+  }
+
+  private List<RecordBatch> fetch(long offset, int maxBytes) {
+    var request = PartitionFetch.request(T, 0, offset);
+    request.topics().getFirst().partitions().getFirst().setPartitionMaxBytes(maxBytes);
+    var response =
+        cluster.awaitResult(cluster.send(1, ApiKeys.FETCH, (short) 12, request, one -> one));
+    List<RecordBatch> batches = new ArrayList<>();
+    FetchResponse.recordsOrFail(PartitionFetch.data((ApiMessage) response))
+        .batches()
+        .forEach(batches::add);
+    return batches;
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 1 << 20})
+  void aConsumerGetsNoEmptyBatchAndStillReachesTheEnd(int maxBytes) throws IOException {
+    start(1);
+    Set<Long> withRecords = Set.of(2L, 4L, 5L, 30L);
+    for (long offset = 0; offset < 40; offset++) {
+      restore(
+          withRecords.contains(offset) ? batch(offset) : BatchFilter.emptyBatch(offset, offset, 0));
+    }
+    cluster.await(() -> cluster.leader(1, T).highWatermark() == 40);
+
+    List<Long> read = new ArrayList<>();
+    for (long position = 0; position < 40; ) {
+      List<RecordBatch> batches = fetch(position, maxBytes);
+      for (RecordBatch batch : batches) {
+        batch.ensureValid();
+        assertThat(batch).isNotEmpty();
+        for (Record record : batch) {
+          if (record.offset() >= position) {
+            read.add(record.offset());
+          }
+        }
+      }
+      position = batches.getLast().nextOffset();
+    }
+
+    assertThat(read).containsExactly(2L, 4L, 5L, 30L);
+    assertThat(fetch(31, maxBytes)).singleElement().matches(GapMarker::is);
+    assertThat(fetch(40, maxBytes)).isEmpty();
   }
 
   @Test

@@ -21,6 +21,14 @@ public record LogRead(
     long nextOffset,
     long logStartOffset,
     long logEndOffset) {
+  /** Which batches a read returns. */
+  public enum Batches {
+    /** All, for a reader that copies or compares them. */
+    AS_STORED,
+    /** All but the empty ones. A read of only those has no slice, and yet a later next offset. */
+    WITH_RECORDS
+  }
+
   public boolean isEmpty() {
     return slice == null;
   }

@@ -28,6 +28,7 @@ public final class Segment {
   private final Directory dir;
   private final long baseOffset;
   private final long createdMs;
+  private final EmptyBatches emptyBatches;
   private @Nullable OffsetIndex offsetIndex;
   private @Nullable TimeIndex timeIndex;
   private @Nullable TxnIndex txnIndex;
@@ -57,6 +58,7 @@ public final class Segment {
     this.baseOffset = baseOffset;
     this.size = size;
     this.createdMs = createdMs;
+    this.emptyBatches = new EmptyBatches(size);
     this.txnSums = size == 0 ? TxnIndexSums.EMPTY : null;
   }
 
@@ -100,6 +102,10 @@ public final class Segment {
   /** The size of the complete batches, in bytes. */
   public int size() {
     return size;
+  }
+
+  public EmptyBatches emptyBatches() {
+    return emptyBatches;
   }
 
   public OffsetIndex offsetIndex() {
@@ -230,6 +236,7 @@ public final class Segment {
     int bytes = (int) batch.sizeInBytes();
     bytesSinceIndexEntry += bytes;
     size += bytes;
+    emptyBatches.onAppended(batch, size);
   }
 
   public void updateMaxTimestamp(BatchHeader batch) throws IOException {
@@ -504,6 +511,7 @@ public final class Segment {
     txnIndex().reset();
     rebuilt = true;
     size = 0;
+    emptyBatches.onTruncated(0);
     dirty = true;
   }
 
@@ -534,6 +542,7 @@ public final class Segment {
     timeIndex().truncate(offset);
 
     size = position;
+    emptyBatches.onTruncated(position);
     suffix = null;
     sealed = false;
     if (position == 0) {

@@ -221,7 +221,11 @@ final class FetchAttempt {
     if (isHistory) {
       limit = Math.min(limit, partitions.tiers().downloads().maxResponseBytes() - historyBytes);
     }
-    LogRead read = log.read(requested.fetchOffset(), limit, mayExceed && bytes == 0, end);
+    boolean atLeastOneBatch = mayExceed && bytes == 0;
+    LogRead read =
+        reader.purpose() == FetchReader.Purpose.RECORDS
+            ? log.readRecords(requested.fetchOffset(), limit, atLeastOneBatch, end)
+            : log.read(requested.fetchOffset(), limit, atLeastOneBatch, end);
     data.setLogStartOffset(log.startOffset())
         .setAbortedTransactions(reader.readCommitted() ? abortedIn(read, log) : null);
     // If the size limits kept readable records out of the response, there is no point in waiting
@@ -230,7 +234,7 @@ final class FetchAttempt {
     if (read.slice() == null) {
       data.setRecords(ReceivedRequest.NO_RECORDS);
     } else {
-      if (reader.isMirror()) {
+      if (reader.purpose() == FetchReader.Purpose.MIRROR) {
         PrivateField.ARRIVALS.put(data, Arrival.toBytes(log.arrivalsOf(read)));
       }
       bytes += read.length();

@@ -1,6 +1,7 @@
 package dev.tidemark.partition.request;
 
 import dev.tidemark.protocol.field.PrivateField;
+import dev.tidemark.protocol.field.PrivateName;
 import dev.tidemark.protocol.field.ReadPointField;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -13,12 +14,21 @@ import org.jspecify.annotations.Nullable;
  * @param version the version of its Fetch request
  * @param rack its rack; empty if it sent none
  * @param urgent whether it waits for particular records, as the client library does
- * @param isMirror whether it copies the records, and so needs their arrival times
  */
 public record FetchReader(
-    boolean readCommitted, short version, String rack, boolean urgent, boolean isMirror) {
+    boolean readCommitted, short version, String rack, boolean urgent, Purpose purpose) {
   private static final short FIRST_VERSION_WITH_RACK = 11;
   private static final short FIRST_VERSION_WITH_TOPIC_ID = 13;
+
+  /** What the reader wants of a log. */
+  public enum Purpose {
+    /** An application, which gets no empty batches. */
+    RECORDS,
+    /** A backup or a comparison, which gets the batches as they are stored. */
+    BATCHES,
+    /** The same, with their arrival times. */
+    MIRROR
+  }
 
   public static FetchReader of(FetchRequestData request, short version, @Nullable String clientId) {
     return new FetchReader(
@@ -26,7 +36,15 @@ public record FetchReader(
         version,
         request.rackId(),
         ReadPointField.isImpliedBy(clientId),
-        PrivateField.ARRIVALS.isIn(request));
+        PrivateField.ARRIVALS.isIn(request) ? Purpose.MIRROR : purposeOf(clientId));
+  }
+
+  private static Purpose purposeOf(@Nullable String clientId) {
+    return clientId != null
+            && (clientId.equals(PrivateName.COMMAND_CLIENT.text())
+                || clientId.startsWith(PrivateName.LINK_CLIENT.text()))
+        ? Purpose.BATCHES
+        : Purpose.RECORDS;
   }
 
   boolean knowsTopicIds() {

@@ -118,6 +118,11 @@ public final class BatchHeader {
     return buffer.getInt(at + RECORD_COUNT_AT);
   }
 
+  /** Whether the batch is only a header, which takes up offsets. */
+  public boolean isEmpty() {
+    return recordCount() == 0 && sizeInBytes() == SIZE;
+  }
+
   /** 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd; others are not defined. */
   public int compressionId() {
     return attributes() & COMPRESSION_MASK;
@@ -151,6 +156,12 @@ public final class BatchHeader {
 
   public void setLeaderEpoch(int epoch) {
     buffer.putInt(at + LEADER_EPOCH_AT, epoch);
+  }
+
+  /** Makes the batch take up the offsets up to this one, and updates the CRC. */
+  void setLastOffset(long offset) {
+    buffer.putInt(at + LAST_OFFSET_DELTA_AT, Math.toIntExact(offset - baseOffset()));
+    buffer.putInt(at + CRC_AT, computeCrc());
   }
 
   /** Sets the max timestamp and the timestamp type, and updates the CRC if either changes. */

@@ -36,6 +36,12 @@ public enum PrivateName {
       "-read-points", Release.SECOND, "Client id, as a suffix", "The client requests read points."),
   COMPARISON_CLIENT(
       "-compare", Release.THIRD, "Client id, as a suffix", "The connection compares replicas."),
+  COMMAND_CLIENT("tidemark-cli", Release.SIXTH, "Client id", "Fetches return empty batches too."),
+  LINK_CLIENT(
+      "tidemark-link-",
+      Release.SIXTH,
+      "Client id, as a prefix",
+      "Fetches return empty batches too."),
   WRITE_ID_HEADER(
       "tidemark.write.id",
       Release.SECOND,

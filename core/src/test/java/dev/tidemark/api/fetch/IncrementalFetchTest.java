@@ -49,7 +49,7 @@ class IncrementalFetchTest {
         session.inOrder().stream().map(FetchedPartition::position).toList();
     router.fetch(
         new ConsumerFetch(
-            new FetchReader(false, SESSION_VERSION, rack, false, false),
+            new FetchReader(false, SESSION_VERSION, rack, false, FetchReader.Purpose.RECORDS),
             positions,
             1,
             500,

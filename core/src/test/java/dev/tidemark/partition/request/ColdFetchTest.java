@@ -56,7 +56,11 @@ class ColdFetchTest {
     Runnable cancel =
         reads.fetch(
             new ConsumerFetch(
-                new FetchReader(false, (short) 12, "", false, false), List.of(wanted), 1, 999, 0),
+                new FetchReader(false, (short) 12, "", false, FetchReader.Purpose.RECORDS),
+                List.of(wanted),
+                1,
+                999,
+                0),
             result -> responses.addAll(result.partitions()),
             failure -> {
               throw failure;

@@ -320,7 +320,7 @@ class CrossShardTest {
     Runnable cancel =
         router.fetch(
             new ConsumerFetch(
-                new FetchReader(false, (short) 12, "", false, false),
+                new FetchReader(false, (short) 12, "", false, FetchReader.Purpose.RECORDS),
                 wanted,
                 minBytes,
                 maxBytes,

@@ -69,7 +69,11 @@ class FetchAttemptReleaseTest {
         new FetchAttempt(
             partitions,
             new ConsumerFetch(
-                new FetchReader(true, (short) 17, "", false, false), List.of(), 0, 5000, 0),
+                new FetchReader(true, (short) 17, "", false, FetchReader.Purpose.RECORDS),
+                List.of(),
+                0,
+                5000,
+                0),
             ReplicaSelector.LEADER,
             replica -> Errors.NONE);
     attempt.readAll(List.of(wanted));

@@ -59,7 +59,7 @@ class FetchAttemptTest {
     return new FetchAttempt(
         local.partitions,
         new ConsumerFetch(
-            new FetchReader(readCommitted, SESSION_VERSION, "", false, false),
+            new FetchReader(readCommitted, SESSION_VERSION, "", false, FetchReader.Purpose.RECORDS),
             List.of(),
             0,
             maxBytes,

@@ -117,6 +117,8 @@ class PrivateFieldTest {
             "tidemark.spare.voter",
             "-read-points",
             "-compare",
+            "tidemark-cli",
+            "tidemark-link-",
             "tidemark.write.id");
   }
 

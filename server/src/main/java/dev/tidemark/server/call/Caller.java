@@ -1,5 +1,6 @@
 package dev.tidemark.server.call;
 
+import dev.tidemark.protocol.field.PrivateName;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -59,7 +60,7 @@ public interface Caller extends AutoCloseable {
    */
   default ApiMessage call(String host, int port, ApiMessage request, int version, int timeoutMs)
       throws IOException {
-    return call(host, port, "tidemark-cli", request, version, timeoutMs);
+    return call(host, port, PrivateName.COMMAND_CLIENT.text(), request, version, timeoutMs);
   }
 
   default ApiMessage call(

@@ -1,6 +1,7 @@
 package dev.tidemark.sim.check;
 
 import dev.tidemark.log.common.LogId;
+import dev.tidemark.partition.request.FetchReader;
 import dev.tidemark.protocol.request.ReceivedRequest;
 import dev.tidemark.virtual.SentFrame;
 import java.util.ArrayList;
@@ -179,6 +180,9 @@ public final class ClientResponses implements Consumer<SentFrame> {
   }
 
   private void checkFetch(Exchange exchange, FetchRequestData request, FetchResponseData response) {
+    RequestHeader header = exchange.request.header;
+    FetchReader reader = FetchReader.of(request, header.apiVersion(), header.clientId());
+    boolean isApplication = reader.purpose() == FetchReader.Purpose.RECORDS;
     for (var topic : response.responses()) {
       for (var data : topic.partitions()) {
         request.topics().stream()
@@ -193,7 +197,8 @@ public final class ClientResponses implements Consumer<SentFrame> {
                     topic.topicId(),
                     requested.partition(),
                     rules ->
-                        rules.fetch(requested.fetchOffset(), request.isolationLevel() == 1, data)));
+                        rules.fetch(
+                            requested.fetchOffset(), reader.readCommitted(), isApplication, data)));
       }
     }
   }

@@ -30,6 +30,9 @@ public enum Invariant {
   /** A client gets a fatal error, or loses its position, only for a valid reason. */
   WRONG_ERROR,
 
+  /** An application's consumer gets no batch without records. */
+  NO_EMPTY_BATCH,
+
   /** No broker serves a request that an ACL denies. */
   ACCESS_DENIED,
 

@@ -2,7 +2,9 @@ package dev.tidemark.sim.check;
 
 import dev.tidemark.freshness.RecordResult.Served;
 import dev.tidemark.log.common.AbortedTxn;
+import dev.tidemark.protocol.batch.GapMarker;
 import java.util.List;
+import java.util.Objects;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -34,7 +36,11 @@ record ResponseRules(
     violations.add(invariant, where() + " " + problem);
   }
 
-  void fetch(long offset, boolean isReadCommitted, FetchResponseData.PartitionData data) {
+  void fetch(
+      long offset,
+      boolean isReadCommitted,
+      boolean isApplication,
+      FetchResponseData.PartitionData data) {
     Errors error = Errors.forCode(data.errorCode());
     if (error == Errors.OFFSET_OUT_OF_RANGE
         && offset >= model.deletableOffset()
@@ -54,6 +60,11 @@ record ResponseRules(
           Invariant.READ_FRESHNESS,
           "ends at %d, but %d was committed %d ms before the request"
               .formatted(highWatermark, fresh, maxStalenessMs));
+    }
+    for (RecordBatch batch : FetchResponse.recordsOrFail(data).batches()) {
+      if (isApplication && Objects.equals(batch.countOrNull(), 0)) {
+        add(Invariant.NO_EMPTY_BATCH, "has an empty batch at offset " + batch.baseOffset());
+      }
     }
     long _ = checkRecords(offset, isReadCommitted, data);
   }
@@ -108,6 +119,10 @@ record ResponseRules(
     BatchSequence sequence = new BatchSequence(model, violations, this::where, offset);
     AbortFilter filter = new AbortFilter(data);
     for (RecordBatch batch : FetchResponse.recordsOrFail(data).batches()) {
+      if (GapMarker.is(batch)) {
+        sequence.skipTo(batch.nextOffset());
+        continue;
+      }
       CommittedBatch source = sequence.accept(batch);
       boolean passes = filter.passes(batch);
       TransactionSpan span = source == null ? null : source.span;
