@@ -33,6 +33,11 @@ public final class AuthorizerConfigs {
     return !config.get(CLASS_NAME).isEmpty();
   }
 
+  /** The principals in {@code super.users}. */
+  public static List<String> superUsers(BrokerConfig config) {
+    return Arrays.stream(config.get(SUPER_USERS).split(";", -1)).map(String::trim).toList();
+  }
+
   /** The configs that StandardAuthorizer reads. */
   public static Map<String, String> forAuthorizer(BrokerConfig config) {
     Map<String, String> configs = new TreeMap<>();

@@ -3,6 +3,7 @@ package dev.tidemark.config;
 import dev.tidemark.log.common.LogConfig;
 import dev.tidemark.metadata.BrokerKeys;
 import dev.tidemark.metadata.HealingConfig;
+import dev.tidemark.metadata.ShareDefaults;
 import dev.tidemark.replica.fetch.ReplicaFetcherConfig;
 import dev.tidemark.shard.ShardPlacement;
 import java.util.ArrayList;
@@ -341,6 +342,19 @@ public final class SupportedConfigs {
             LogConfig.BY_ARRIVAL,
             LogConfig.BY_ARRIVAL,
             LogConfig.BY_RECORD));
+    add(
+        ConfigDefinition.ofChoice(
+            ShareDefaults.AUTO_OFFSET_RESET,
+            ShareDefaults.EARLIEST,
+            ShareDefaults.EARLIEST,
+            "latest"));
+    add(
+        ConfigDefinition.ofChoice(
+            ShareDefaults.ISOLATION_LEVEL,
+            ShareDefaults.READ_COMMITTED,
+            ShareDefaults.READ_COMMITTED,
+            "read_uncommitted"));
+    add(ConfigDefinition.ofBoolean(ShareDefaults.KEEP_FAILED_RECORDS, true));
     add(ConfigDefinition.ofBoolean(HealingConfig.ENABLE, false));
     add(
         ConfigDefinition.ofLong(

@@ -138,7 +138,7 @@ public final class ConfigRules {
     ConfigKey definition = dynamicOnly == null ? BrokerKeys.find(key) : dynamicOnly;
     boolean fixed =
         definition == null
-            ? DynamicKeys.isOfListenerOrSecurity(key)
+            ? DynamicKeys.isOfListenerOrSecurity(key) || key.startsWith(ShareDefaults.PREFIX)
             : dynamicOnly == null && !DynamicKeys.contains(key);
     if (fixed && DynamicKeys.isOfUnsupportedFeature(key)) {
       throw new RejectedException(

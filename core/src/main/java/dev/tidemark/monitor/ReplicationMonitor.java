@@ -137,7 +137,8 @@ public final class ReplicationMonitor {
             : null,
         healing.get(),
         all(pages, ShardMonitor.Page::overdue).toList(),
-        worstOf(pages.stream().map(ShardMonitor.Page::bucket).toList()));
+        worstOf(pages.stream().map(ShardMonitor.Page::bucket).toList()),
+        all(pages, ShardMonitor.Page::stuck).toList());
   }
 
   /** The state of the shard that is worst off. A claim is handled once all shards know of it. */

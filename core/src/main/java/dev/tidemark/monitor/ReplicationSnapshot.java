@@ -6,6 +6,7 @@ import dev.tidemark.link.SyncStatus;
 import dev.tidemark.maintenance.OverdueRemoval;
 import dev.tidemark.repair.compare.ReplicaDifference;
 import dev.tidemark.repair.scrub.DamagedRange;
+import dev.tidemark.share.StuckRecords;
 import dev.tidemark.tier.BucketStatus;
 import java.util.List;
 import java.util.Objects;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param healing null unless healing is enabled and this broker does it
  * @param overdue the removals that have been due for longest
  * @param bucket null from a release without tiered storage
+ * @param stuck the records that share groups cannot finish, in partitions that the broker leads
  */
 public record ReplicationSnapshot(
     int brokerId,
@@ -55,7 +57,8 @@ public record ReplicationSnapshot(
     @Nullable SortedSet<String> unconfirmed,
     @Nullable HealingStatus healing,
     List<OverdueRemoval> overdue,
-    @Nullable BucketStatus bucket) {
+    @Nullable BucketStatus bucket,
+    List<StuckRecords> stuck) {
 
   public ReplicationSnapshot {
     // Earlier releases do not send these fields.
@@ -64,6 +67,7 @@ public record ReplicationSnapshot(
     links = Objects.requireNonNullElse(links, List.of());
     overdue = Objects.requireNonNullElse(overdue, List.of());
     disks = Objects.requireNonNullElse(disks, List.of());
+    stuck = Objects.requireNonNullElse(stuck, List.of());
   }
 
   /** Returns whether the broker serves a partition that it leads. */
@@ -91,6 +95,7 @@ public record ReplicationSnapshot(
         unconfirmed,
         healing,
         overdue,
-        bucket);
+        bucket,
+        stuck);
   }
 }

@@ -22,6 +22,8 @@ import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.PartitionReplica;
 import dev.tidemark.shard.Join;
 import dev.tidemark.shard.ShardPlacement.Share;
+import dev.tidemark.share.SharePartitions;
+import dev.tidemark.share.StuckRecords;
 import dev.tidemark.tier.BucketStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -40,6 +42,9 @@ public final class ShardMonitor {
   /** A snapshot lists at most this many overdue removals per shard. */
   private static final int MAX_OVERDUE = 20;
 
+  /** A snapshot lists the stuck records of at most this many share partitions per shard. */
+  private static final int MAX_STUCK = 100;
+
   static final Comparator<TopicPartition> ORDER =
       Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
@@ -55,6 +60,7 @@ public final class ShardMonitor {
   private @Nullable ReplicaComparer comparer;
   private @Nullable OverdueRemovals overdue;
   private @Nullable Mirrors mirrors;
+  private @Nullable SharePartitions shares;
 
   /** The shard's part of a {@link ReplicationSnapshot}. */
   record Page(
@@ -70,7 +76,8 @@ public final class ShardMonitor {
       List<ReplicaDifference> differences,
       List<OverdueRemoval> overdue,
       List<String> failures,
-      BucketStatus bucket) {}
+      BucketStatus bucket,
+      List<StuckRecords> stuck) {}
 
   public ShardMonitor(int brokerId, Shard shard, Share share, Partitions partitions) {
     this.brokerId = brokerId;
@@ -94,6 +101,11 @@ public final class ShardMonitor {
     comparer = newComparer;
     scrubber = newScrubber;
     view.addListener(history);
+  }
+
+  /** Adds the stuck records of share groups to later snapshots. */
+  public void watch(SharePartitions newShares) {
+    shares = newShares;
   }
 
   public EventFailures failures() {
@@ -168,7 +180,8 @@ public final class ShardMonitor {
             ? List.of()
             : overdue.all().stream().limit(MAX_OVERDUE).toList(),
         failures.unrecovered(),
-        partitions.tiers().bucketStatus());
+        partitions.tiers().bucketStatus(),
+        shares == null || query.after() != null ? List.of() : shares.stuckRecords(MAX_STUCK));
   }
 
   private List<PartitionReplica> select(SnapshotQuery query) {

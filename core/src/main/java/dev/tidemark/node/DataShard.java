@@ -400,6 +400,7 @@ final class DataShard {
                   router,
                   shards.with(any -> node.services.get().shareGroups().services()),
                   shareStats));
+      monitor.watch(sharePartitions);
     }
     return sharePartitions;
   }

@@ -6,6 +6,7 @@ import dev.tidemark.api.access.ApiRule;
 import dev.tidemark.api.group.ShareGroupHandlers;
 import dev.tidemark.api.share.ShareFetchHandler;
 import dev.tidemark.api.share.ShareSessions;
+import dev.tidemark.config.AuthorizerConfigs;
 import dev.tidemark.config.BrokerConfig;
 import dev.tidemark.group.BackgroundStart;
 import dev.tidemark.group.GroupCoordination;
@@ -15,10 +16,12 @@ import dev.tidemark.log.common.LogId;
 import dev.tidemark.metadata.EffectiveConfigs;
 import dev.tidemark.metadata.GroupConfigs;
 import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.metadata.ShareDefaults;
 import dev.tidemark.network.AccessRule;
 import dev.tidemark.network.RequestHandler;
 import dev.tidemark.peer.InterBroker;
 import dev.tidemark.shard.ShardCalls;
+import dev.tidemark.share.DeadLetterReaders;
 import dev.tidemark.share.GroupShareState;
 import dev.tidemark.share.SharePartitions;
 import dev.tidemark.share.ShareServices;
@@ -68,7 +71,11 @@ final class ShareGroups {
                     first.router(),
                     first.records(),
                     creation.get(),
-                    new EffectiveConfigs(config.nodeId(), config.texts())));
+                    new EffectiveConfigs(config.nodeId(), config.texts()),
+                    new DeadLetterReaders(
+                        AuthorizerConfigs.isEnabled(config),
+                        config.get(AuthorizerConfigs.ALLOW_EVERYONE),
+                        AuthorizerConfigs.superUsers(config))));
   }
 
   private ShareServices create(
@@ -76,6 +83,7 @@ final class ShareGroups {
     GroupConfigs configs = GroupConfigs.of(config.texts());
     return new ShareServices(
         configs,
+        ShareDefaults.of(config.texts()),
         first.view(),
         new ShareCoordination(
             partitions,

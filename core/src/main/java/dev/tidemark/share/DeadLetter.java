@@ -27,8 +27,10 @@ record DeadLetter(ShareGroupDLQRecordParameter range, long offset) {
    *
    * @param letters in ascending order of offsets
    * @param source the stored batch whose keys and values are copied
+   * @param copiesHeaders whether the records' own headers precede those of the letter
    */
-  static MemoryRecords batchOf(List<DeadLetter> letters, MemoryRecords source, long nowMs) {
+  static MemoryRecords batchOf(
+      List<DeadLetter> letters, MemoryRecords source, boolean copiesHeaders, long nowMs) {
     List<SimpleRecord> records = new ArrayList<>();
     Iterator<DeadLetter> remaining = letters.iterator();
     DeadLetter next = remaining.next();
@@ -44,7 +46,9 @@ record DeadLetter(ShareGroupDLQRecordParameter range, long offset) {
           record = stored.next();
         }
         Record original = record != null && record.offset() == next.offset ? record : null;
-        Header[] headers = next.headers();
+        Header[] headers =
+            next.headers(
+                original != null && copiesHeaders ? original.headers() : Record.EMPTY_HEADERS);
         records.add(
             new SimpleRecord(
                 nowMs,
@@ -70,8 +74,8 @@ record DeadLetter(ShareGroupDLQRecordParameter range, long offset) {
     return MemoryRecords.withRecords(Compression.NONE, records.toArray(SimpleRecord[]::new));
   }
 
-  private Header[] headers() {
-    List<Header> headers = new ArrayList<>();
+  private Header[] headers(Header[] own) {
+    List<Header> headers = new ArrayList<>(List.of(own));
     headers.add(header("topic", range.topicIdPartition().topic()));
     headers.add(header("partition", range.topicIdPartition().partition()));
     headers.add(header("offset", offset));

@@ -38,10 +38,16 @@ final class DeadLetterTopics {
   private final RecordAccess local;
   private final AutoTopicCreation creation;
   private final EffectiveConfigs configs;
+  private final DeadLetterReaders readers;
   private final BrokerRequests requests;
 
   DeadLetterTopics(
-      InterBroker peers, RecordAccess local, AutoTopicCreation creation, EffectiveConfigs configs) {
+      InterBroker peers,
+      RecordAccess local,
+      AutoTopicCreation creation,
+      EffectiveConfigs configs,
+      DeadLetterReaders readers) {
+    this.readers = readers;
     this.peers = peers;
     this.local = local;
     this.creation = creation;
@@ -49,10 +55,23 @@ final class DeadLetterTopics {
     this.requests = new BrokerRequests(peers, "shares", VERSION);
   }
 
-  /** Makes one attempt to write a batch, which may be written even if it fails. */
-  void write(String topic, int sourcePartition, MemoryRecords batch, Consumer<ApiError> done) {
-    TopicImage known = peers.view().image().topics().getTopic(topic);
+  /**
+   * Makes one attempt to write a batch, which may be written even if it fails.
+   *
+   * @param checksReaders whether the queue must have no readers that the source lacks
+   */
+  void write(
+      String topic,
+      TopicPartition source,
+      MemoryRecords batch,
+      boolean checksReaders,
+      Consumer<ApiError> done) {
+    MetadataImage image = peers.view().image();
+    TopicImage known = image.topics().getTopic(topic);
     String problem = problemWith(topic, known != null);
+    if (problem == null && checksReaders) {
+      problem = readers.problemWith(topic, source.topic(), image.acls());
+    }
     if (problem != null) {
       done.accept(new ApiError(Errors.INVALID_CONFIG, problem));
     } else if (known == null) {
@@ -61,7 +80,7 @@ final class DeadLetterTopics {
           this::newTopic,
           () -> done.accept(new ApiError(Errors.LEADER_NOT_AVAILABLE, creation.failureOf(topic))));
     } else {
-      int partition = sourcePartition % known.partitions().size();
+      int partition = source.partition() % known.partitions().size();
       local.write(
           topic,
           partition,

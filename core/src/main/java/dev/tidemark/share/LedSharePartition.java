@@ -43,8 +43,11 @@ final class LedSharePartition implements HighWatermarkListener {
 
   private static final ApiError NOT_LEADER = new ApiError(Errors.NOT_LEADER_OR_FOLLOWER);
 
-  private record Loaded(
-      ShardSharePartition state, StateWriter writer, DeadLetters deadLetters, ShareReader reader) {}
+  /**
+   * How long stuck records stay loaded without members, and so are reported. A consumer that such a
+   * record crashes may be restarted with a delay of minutes.
+   */
+  private static final long LINGER_MS = 600_000;
 
   private final ShareContext context;
   private final PartitionEvents events;
@@ -66,10 +69,11 @@ final class LedSharePartition implements HighWatermarkListener {
   private final Set<Consumer<ApiError>> acknowledging = new LinkedHashSet<>();
   private final ArrayDeque<Runnable> results = new ArrayDeque<>();
   private ShareSettings settings;
-  private @Nullable Loaded loaded;
+  private @Nullable LoadedPartition loaded;
   private @Nullable ApiError closedWith;
   private Timers.@Nullable Timer expiry;
   private long expiryMs = Long.MAX_VALUE;
+  private long lingersUntilMs;
   private long countedInFlight;
   private long countedEntries;
   private int unconfirmed;
@@ -110,20 +114,25 @@ final class LedSharePartition implements HighWatermarkListener {
   /** Records that a member uses this partition, with the group's latest configs. */
   void join(String member, ShareSettings current) {
     settings = current;
-    Loaded parts = loaded;
+    LoadedPartition parts = loaded;
+    if (members.isEmpty() && parts != null) {
+      parts.failed().onFirstMember();
+    }
     if (members.add(member) && parts != null) {
       // The group may have been reset or deleted while a silent member kept this open. A write is
       // then rejected.
       unconfirmed++;
       run(() -> {
-        parts.state.storeProgress();
-        parts.writer.whenStored(() -> {
-          unconfirmed--;
-          changed = true;
-        });
+        parts.state().storeProgress();
+        parts
+            .writer()
+            .whenStored(() -> {
+              unconfirmed--;
+              changed = true;
+            });
       });
-    } else if (parts != null && parts.writer.isCheckDue()) {
-      run(parts.writer::checkEpoch); // a member can expire and return within one share session
+    } else if (parts != null && parts.writer().isCheckDue()) {
+      run(parts.writer()::checkEpoch); // a member can expire and return within one share session
     }
   }
 
@@ -146,19 +155,22 @@ final class LedSharePartition implements HighWatermarkListener {
       close(errorFor(stored.errorCode(), stored.errorMessage()));
       return;
     }
+    FailedRecords failed = new FailedRecords(events, () -> settings);
     StateWriter writer =
         new StateWriter(
             events,
             group,
             id.topicId(),
             stored,
+            failed::onChanged,
             result -> close(errorFor(result.errorCode(), result.errorMessage())));
-    DeadLetters deadLetters = new DeadLetters(events, leader, () -> settings);
+    DeadLetters deadLetters = new DeadLetters(events, leader, () -> settings, failed);
     ShardSharePartition state =
         new ShardSharePartition(
             group,
             id,
             leaderEpoch,
+            settings.keepsFailed(),
             new ShardSharePartition.Ports(
                 new ShardTime(lockShard().clock()),
                 locks,
@@ -166,11 +178,15 @@ final class LedSharePartition implements HighWatermarkListener {
                 ShareSettings.asProvider(() -> settings),
                 deadLetters,
                 () -> changed = true));
+    failed.onChanged(StoredCounts.fromStored(stored).stateBatches());
+    failed.holdBack(state, true);
+    failed.onFirstMember();
     loaded =
-        new Loaded(
+        new LoadedPartition(
             state,
             writer,
             deadLetters,
+            failed,
             new ShareReader(events, () -> holder, leader, state, () -> changed = true));
     changed = true;
   }
@@ -225,28 +241,35 @@ final class LedSharePartition implements HighWatermarkListener {
   }
 
   private void proceed() {
-    Loaded parts = loaded;
+    LoadedPartition parts = loaded;
     if (closedWith != null) {
       return;
     }
     if (parts != null) {
-      parts.state.advance();
+      parts.state().advance();
+      parts.failed().holdBack(parts.state(), false);
+      changed |= parts.passStuck(context.stats().hasTooManyInFlight(holder));
       // Offsets without a record are finished without a write, but count toward the lag until one.
       // The stored start offset trails by one write, which matters to an admin who shifts it.
-      if (parts.state.finishedCount() != parts.writer.finishedCount()
-          || (members.isEmpty() && parts.state.startOffset() > parts.writer.startOffset())) {
-        parts.state.storeProgress();
+      if (parts.state().finishedCount() != parts.writer().finishedCount()
+          || (members.isEmpty() && parts.state().startOffset() > parts.writer().startOffset())) {
+        parts.state().storeProgress();
         changed = true;
       }
-      count(parts.state.inFlightCount(), parts.state.entryCount());
-      scheduleExpiry();
+      count(parts.state().inFlightCount(), parts.state().entryCount());
+      if (!members.isEmpty()) {
+        changed |= parts.retryStuck(settings);
+      } else if (parts.isStuck() && parts.writer().isCheckDue()) {
+        parts.writer().checkEpoch();
+      }
+      scheduleExpiry(parts);
       if (changed) {
         changed = false;
-        parts.reader.onStateChanged();
+        parts.reader().onStateChanged();
         wakeUp();
       }
-      parts.deadLetters.flush();
-      parts.writer.flush();
+      parts.deadLetters().flush();
+      parts.writer().flush();
     }
     // An admin may reset or delete the state of a group without members, so it must not be cached.
     if (members.isEmpty() && (parts == null || isIdle(parts))) {
@@ -254,10 +277,15 @@ final class LedSharePartition implements HighWatermarkListener {
     }
   }
 
-  private boolean isIdle(Loaded parts) {
+  private boolean isIdle(LoadedPartition parts) {
     return locks.nextExpiryMs() == Long.MAX_VALUE
-        && parts.writer.isIdle()
-        && parts.deadLetters.isIdle();
+        && parts.writer().isIdle()
+        && parts.deadLetters().isIdle()
+        && !lingers(parts);
+  }
+
+  private boolean lingers(LoadedPartition parts) {
+    return parts.isStuck() && events.applicationMs() < lingersUntilMs;
   }
 
   private void count(long inFlight, long entries) {
@@ -266,8 +294,13 @@ final class LedSharePartition implements HighWatermarkListener {
     countedInFlight = inFlight;
   }
 
-  private void scheduleExpiry() {
+  private void scheduleExpiry(LoadedPartition parts) {
     long nextMs = locks.nextExpiryMs();
+    if (!members.isEmpty()) {
+      nextMs = Math.min(nextMs, parts.nextRetryMs());
+    } else if (lingers(parts)) {
+      nextMs = Math.min(nextMs, events.applicationMs() + StateWriter.CHECK_INTERVAL_MS);
+    }
     if (nextMs < expiryMs) {
       cancelExpiry();
       expiry =
@@ -301,20 +334,25 @@ final class LedSharePartition implements HighWatermarkListener {
   }
 
   boolean isReady() {
-    return loaded != null && isConfirmed() && loaded.reader.isReady(settings);
+    return loaded != null && isConfirmed() && loaded.reader().isReady(settings);
   }
 
   long availableBytes() {
-    return loaded == null || !isConfirmed() ? 0 : loaded.reader.availableBytes(settings);
+    return loaded == null || !isConfirmed() ? 0 : loaded.reader().availableBytes(settings);
   }
 
   /** Locks records. Returns them or an error, or null if there are none. */
   @Nullable PartitionData acquire(Acquisition wanted) {
-    Loaded parts = loaded;
+    LoadedPartition parts = loaded;
     List<PartitionData> acquired = new ArrayList<>(1);
     if (parts != null && isReady()) {
-      run(() -> read(parts.reader, wanted).ifPresent(acquired::add));
-    } else if (parts != null && parts.reader.waitsForHeap(settings)) {
+      run(() -> {
+        read(parts.reader(), wanted).ifPresent(acquired::add);
+        if (!acquired.isEmpty() && !acquired.get(0).acquiredRecords().isEmpty()) {
+          parts.failed().onAcquired(acquired.get(0).acquiredRecords().get(0).firstOffset());
+        }
+      });
+    } else if (parts != null && parts.reader().waitsForHeap(settings)) {
       return SharePartitions.failed(SharePartitions.OUT_OF_HEAP);
     }
     return acquired.isEmpty() ? null : acquired.get(0);
@@ -352,7 +390,7 @@ final class LedSharePartition implements HighWatermarkListener {
       ShareSettings current,
       List<ShareAcknowledgementBatch> batches,
       Consumer<ApiError> done) {
-    Loaded parts = loaded;
+    LoadedPartition parts = loaded;
     if (parts == null) {
       done.accept(
           new ApiError(
@@ -362,17 +400,19 @@ final class LedSharePartition implements HighWatermarkListener {
     settings = current;
     acknowledging.add(done);
     run(() -> {
-      CompletableFuture<Void> future = parts.state.acknowledge(member, batches);
+      CompletableFuture<Void> future = parts.state().acknowledge(member, batches);
       if (future.isCompletedExceptionally()) {
         complete(done, ApiError.fromThrowable(future.handle((none, failure) -> failure).join()));
         return;
       }
       // Also if nothing has changed: the records may be finished, but not stored yet.
-      parts.writer.whenStored(() -> {
-        context.stats().countAcknowledged(batches);
-        changed = true;
-        complete(done, ApiError.NONE);
-      });
+      parts
+          .writer()
+          .whenStored(() -> {
+            context.stats().countAcknowledged(batches);
+            changed = true;
+            complete(done, ApiError.NONE);
+          });
     });
   }
 
@@ -384,14 +424,24 @@ final class LedSharePartition implements HighWatermarkListener {
   /** Records that a member no longer uses this partition, and may end its locks. */
   void leave(String member, ShareSettings current, boolean releases) {
     settings = current;
-    members.remove(member);
-    Loaded parts = loaded;
+    boolean wasMember = members.remove(member);
+    LoadedPartition parts = loaded;
     run(() -> {
+      if (wasMember) {
+        lingersUntilMs = events.applicationMs() + LINGER_MS;
+      }
       if (releases && parts != null) {
-        parts.state.release(member);
-        parts.writer.whenStored(() -> changed = true);
+        parts.state().release(member);
+        parts.writer().whenStored(() -> changed = true);
       }
     });
+  }
+
+  /** Returns null if there are none. */
+  @Nullable StuckRecords stuckRecords() {
+    return failure() != null || loaded == null
+        ? null
+        : loaded.stuckRecords(group, id, settings.deadLetterTopic());
   }
 
   /** Calls {@code watcher} whenever records may have become available, and when this closes. */

@@ -29,6 +29,11 @@ final class PartitionEvents {
     return context;
   }
 
+  /** The monotonic clock of locks and pauses, which an application's tests can advance. */
+  long applicationMs() {
+    return context.shard().inApplicationTime().clock().monotonicMs();
+  }
+
   void run(Runnable step) {
     runner.accept(step);
   }

@@ -4,6 +4,7 @@ import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.GroupConfigs;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.metadata.ShareDefaults;
 import dev.tidemark.metadata.TierMarks;
 import java.util.HashMap;
 import java.util.Map;
@@ -18,6 +19,7 @@ import org.apache.kafka.image.MetadataImage;
 /** Derives each share group's {@link ShareSettings} from the metadata. Owned by shard 0. */
 public final class ShareConfigs implements MetadataListener {
   private final GroupConfigs broker;
+  private final ShareDefaults brokerDefaults;
   private final MetadataView view;
   private final ShareSettings defaults;
 
@@ -25,7 +27,8 @@ public final class ShareConfigs implements MetadataListener {
   private final Map<String, ShareSettings> parsed = new HashMap<>();
 
   /** The caller must add this to the listeners of {@code view}. */
-  public ShareConfigs(GroupConfigs broker, MetadataView view) {
+  public ShareConfigs(GroupConfigs broker, ShareDefaults brokerDefaults, MetadataView view) {
+    this.brokerDefaults = brokerDefaults;
     this.broker = broker;
     this.view = view;
     this.defaults = parse("default", Map.of(), false);
@@ -48,6 +51,7 @@ public final class ShareConfigs implements MetadataListener {
 
   private ShareSettings parse(String group, Map<String, String> own, boolean hasDeadLetterQueues) {
     Properties texts = new Properties();
+    texts.putAll(brokerDefaults.groupConfigs());
     own.forEach((key, value) -> {
       if (key.startsWith("share.") || key.startsWith("errors.")) {
         texts.setProperty(key, value.trim());
@@ -61,13 +65,11 @@ public final class ShareConfigs implements MetadataListener {
         config.shareDeliveryCountLimit().orElse(share.shareGroupDeliveryCountLimit()),
         config.sharePartitionMaxRecordLocks().orElse(share.shareGroupPartitionMaxRecordLocks()),
         config.shareRenewAcknowledgeEnable().orElse(true),
-        config.shareIsolationLevel().orElse(GroupConfig.defaultShareIsolationLevel())
-            == IsolationLevel.READ_COMMITTED,
-        texts.getProperty(
-            GroupConfig.SHARE_AUTO_OFFSET_RESET_CONFIG,
-            GroupConfig.SHARE_AUTO_OFFSET_RESET_DEFAULT),
+        config.shareIsolationLevel().orElseThrow() == IsolationLevel.READ_COMMITTED,
+        texts.getProperty(GroupConfig.SHARE_AUTO_OFFSET_RESET_CONFIG),
         hasDeadLetterQueues ? config.errorsDLQTopicName() : "",
-        config.errorsDLQCopyRecordEnable());
+        config.errorsDLQCopyRecordEnable(),
+        brokerDefaults.keepsFailed());
   }
 
   @Override

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.message.ShareFetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
@@ -257,6 +258,14 @@ public final class SharePartitions {
   /** Ends all locks of a group as if they had timed out. */
   public void expireLocks(String group) {
     partitionsOf(group).forEach(partition -> partition.expireLocksBefore(Long.MAX_VALUE));
+  }
+
+  /** The stuck records of the first {@code limit} share partitions that have any. */
+  public List<StuckRecords> stuckRecords(int limit) {
+    return List.copyOf(open.values()).stream()
+        .flatMap(partition -> Stream.ofNullable(partition.stuckRecords()))
+        .limit(limit)
+        .toList();
   }
 
   private List<LedSharePartition> partitionsOf(String group) {

@@ -81,6 +81,11 @@ final class ShareReader {
     return readableOffset(settings) >= 0;
   }
 
+  /** Like {@link #isReady}, but also while the records are on their way from a disk or bucket. */
+  boolean hasRecords(ShareSettings settings) {
+    return prefetching || isReady(settings);
+  }
+
   long availableBytes(ShareSettings settings) {
     long offset = readableOffset(settings);
     try {

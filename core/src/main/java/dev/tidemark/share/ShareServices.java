@@ -6,6 +6,7 @@ import dev.tidemark.group.ShareCoordination;
 import dev.tidemark.metadata.EffectiveConfigs;
 import dev.tidemark.metadata.GroupConfigs;
 import dev.tidemark.metadata.MetadataView;
+import dev.tidemark.metadata.ShareDefaults;
 import dev.tidemark.partition.request.PartitionRouter;
 import dev.tidemark.peer.InterBroker;
 import dev.tidemark.records.RecordAccess;
@@ -27,10 +28,13 @@ public final class ShareServices {
    * Loads many classes and touches none of the shard's state, so it should run in the background.
    */
   public ShareServices(
-      GroupConfigs brokerConfigs, MetadataView view, ShareCoordination coordination) {
+      GroupConfigs brokerConfigs,
+      ShareDefaults defaults,
+      MetadataView view,
+      ShareCoordination coordination) {
     this.brokerConfigs = brokerConfigs;
     this.coordination = coordination;
-    this.configs = new ShareConfigs(brokerConfigs, view);
+    this.configs = new ShareConfigs(brokerConfigs, defaults, view);
     ShardSharePartition.load();
   }
 
@@ -40,13 +44,14 @@ public final class ShareServices {
       PartitionRouter router,
       RecordAccess records,
       AutoTopicCreation creation,
-      EffectiveConfigs dynamic) {
+      EffectiveConfigs dynamic,
+      DeadLetterReaders readers) {
     peers.view().addListener(configs);
     clients =
         new Clients(
             new ShareStateClient(peers, coordination, router, creation),
             new LatestOffsets(peers, router),
-            new DeadLetterTopics(peers, records, creation, dynamic));
+            new DeadLetterTopics(peers, records, creation, dynamic, readers));
   }
 
   public ShareCoordination coordination() {

@@ -14,6 +14,7 @@ import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfigProvider;
  * @param autoOffsetReset {@code earliest}, {@code latest} or {@code by_duration:} and a duration
  * @param deadLetterTopic empty for none
  * @param copiesRecords whether a dead letter has the key and value of its record
+ * @param keepsFailed whether a record outlives its delivery limit; see {@link FailedRecords}
  */
 public record ShareSettings(
     int lockDurationMs,
@@ -23,7 +24,8 @@ public record ShareSettings(
     boolean readCommitted,
     String autoOffsetReset,
     String deadLetterTopic,
-    boolean copiesRecords) {
+    boolean copiesRecords,
+    boolean keepsFailed) {
 
   /** The timestamp that ListOffsets resolves to the first offset of a new group. */
   long startTimestamp(long nowMs) {

@@ -51,7 +51,7 @@ public final class ShareStats {
     expiredLocks += count;
   }
 
-  void countDeadLetters(int count, boolean isWritten) {
+  void countDeadLetters(long count, boolean isWritten) {
     deadLetters += isWritten ? count : 0;
     droppedDeadLetters += isWritten ? 0 : count;
   }

@@ -33,13 +33,14 @@ import org.jspecify.annotations.Nullable;
  * always a prefix of the changes, and Kafka's class never has to roll one back.
  */
 final class StateWriter implements Persister {
-  private static final long CHECK_INTERVAL_MS = 10_000;
+  static final long CHECK_INTERVAL_MS = 10_000;
 
   private final PartitionEvents events;
   private final String group;
   private final Uuid topicId;
   private final PartitionAllData loaded;
   private final Consumer<PartitionData> onRejected;
+  private final Consumer<List<PersisterStateBatch>> onChanged;
   private List<PersisterStateBatch> changes = new ArrayList<>();
   private @Nullable PartitionData latest;
   private long finishedCount;
@@ -48,13 +49,20 @@ final class StateWriter implements Persister {
   private List<Runnable> afterQueued = new ArrayList<>();
   private @Nullable List<Runnable> afterInFlight;
 
-  /** {@code onRejected} receives the result of a write that can never succeed. */
+  /**
+   * Creates the writer.
+   *
+   * @param onChanged receives each change when it is queued, and again when it is stored
+   * @param onRejected receives the result of a write that can never succeed
+   */
   StateWriter(
       PartitionEvents events,
       String group,
       Uuid topicId,
       PartitionAllData loaded,
+      Consumer<List<PersisterStateBatch>> onChanged,
       Consumer<PartitionData> onRejected) {
+    this.onChanged = onChanged;
     this.events = events;
     this.group = group;
     this.topicId = topicId;
@@ -86,6 +94,8 @@ final class StateWriter implements Persister {
     startOffset = change.startOffset();
     finishedCount = change.startOffset() + change.deliveryCompleteCount();
     change.stateBatches().forEach(batch -> add(StoredCounts.toStored(batch)));
+    onChanged.accept(change.stateBatches());
+    afterQueued.add(() -> onChanged.accept(change.stateBatches()));
     CompletableFuture<WriteShareGroupStateResult> future = new CompletableFuture<>();
     afterQueued.add(() ->
         future.complete(

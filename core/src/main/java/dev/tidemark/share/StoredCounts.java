@@ -12,7 +12,7 @@ import org.apache.kafka.server.share.persister.PersisterStateBatch;
  * the state, and such a write cannot undo an accept or a reject, or drop a dead letter.
  */
 final class StoredCounts {
-  /** Above every delivery count limit. */
+  /** Above every delivery count limit. A record that outlives it is stored with a count below. */
   private static final int RANK_STEP = 1_000;
 
   private StoredCounts() {}
@@ -25,7 +25,7 @@ final class StoredCounts {
           case ARCHIVING -> 2;
           case ARCHIVED -> 3;
         };
-    return withCount(batch, rank * RANK_STEP + batch.deliveryCount());
+    return withCount(batch, rank * RANK_STEP + Math.min(batch.deliveryCount(), RANK_STEP - 1));
   }
 
   static PartitionAllData fromStored(PartitionAllData stored) {

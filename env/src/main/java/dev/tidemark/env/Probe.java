@@ -156,6 +156,12 @@ public enum Probe {
   SHARE_RECORDS_DELETED,
   /** A share group's state is cut back because its partition has lost committed records. */
   SHARE_STATE_TRUNCATED,
+  /** A record is offered again after its delivery limit. */
+  SHARE_FAILED_RECORD_OFFERED,
+  /** A share partition folds the finished records behind one that keeps failing. */
+  SHARE_WINDOW_FOLDED,
+  /** The dead letter of a rejected record waits until its queue is repaired. */
+  SHARE_LETTER_SET_ASIDE,
   /** A coordinator has appended a transaction's new partitions. */
   TXN_PARTITIONS_APPENDED,
   /** A coordinator has appended the decision to commit or abort. */

@@ -82,7 +82,7 @@ public enum Feature {
 
   /** A peer sends the controllers invalid requests. */
   MISCONFIGURED_BROKER,
-  /** Share groups work through the main and the transactional topic, with dead-letter queues. */
+  /** Share groups work through the main and the transactional topic, and some records fail. */
   SHARE_GROUPS,
   /** Members of a Streams group share the tasks of a topology. */
   STREAMS_GROUPS,

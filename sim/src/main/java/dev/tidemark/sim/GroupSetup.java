@@ -2,9 +2,11 @@ package dev.tidemark.sim;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.tidemark.metadata.ShareDefaults;
 import dev.tidemark.sim.check.ClusterChecks;
 import dev.tidemark.sim.check.Invariant;
 import dev.tidemark.sim.check.ShareHistory;
+import dev.tidemark.sim.check.ShareHistory.Queue;
 import dev.tidemark.sim.check.TaskHistory;
 import dev.tidemark.sim.check.TransactionHistory;
 import dev.tidemark.sim.check.Violations;
@@ -28,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 final class GroupSetup {
   private static final int PERCENT_SHARE_GROUPS = 25;
   private static final int PERCENT_STREAMS_GROUP = 15;
+  private static final int PERCENT_KEEPS_FAILED = 85;
+  private static final String QUEUE_NAME = "errors.deadletterqueue.topic.name";
   private static final int DEFAULT_LOCK_MS = 30_000;
   private static final int DEFAULT_DELIVERY_LIMIT = 5;
 
@@ -39,6 +43,7 @@ final class GroupSetup {
   private final boolean hasDefaults;
   private final boolean hasShareGroups;
   private final boolean hasStreamsGroup;
+  private final boolean keepsFailed;
   private final int partitions;
   private final List<ShareHistory> histories = new ArrayList<>();
   private final List<Runnable> quiescers = new ArrayList<>();
@@ -51,6 +56,8 @@ final class GroupSetup {
     this.partitions = partitions;
     this.hasShareGroups = randomness.chance(PERCENT_SHARE_GROUPS) && partitions <= MAX_PARTITIONS;
     this.hasStreamsGroup = randomness.chance(PERCENT_STREAMS_GROUP);
+    this.keepsFailed =
+        hasDefaults || cluster.randomness("failed records").chance(PERCENT_KEEPS_FAILED);
   }
 
   boolean hasShareGroups() {
@@ -66,6 +73,11 @@ final class GroupSetup {
     if (hasShareGroups) {
       configs.put("errors.deadletterqueue.auto.create.topics.enable", "true");
       configs.put("share.coordinator.state.topic.num.partitions", "2");
+    }
+    if (hasShareGroups && !keepsFailed) {
+      configs.put(ShareDefaults.KEEP_FAILED_RECORDS, "false");
+      configs.put(ShareDefaults.AUTO_OFFSET_RESET, "latest");
+      configs.put(ShareDefaults.ISOLATION_LEVEL, "read_uncommitted");
     }
     if (hasShareGroups && !hasDefaults) {
       configs.put("group.share.min.record.lock.duration.ms", "1000");
@@ -140,27 +152,65 @@ final class GroupSetup {
   }
 
   private ShareHistory.Group draw(String id, String topic, int count, boolean readCommitted) {
+    // Without a queue, the records that Kafka's rule drops would leave no trace to check.
+    List<Queue> queues =
+        keepsFailed
+            ? List.of(Queue.NONE, Queue.NONE, Queue.HEADERS, Queue.RECORDS, Queue.MISNAMED)
+            : List.of(Queue.HEADERS, Queue.RECORDS);
+    long nowMs = cluster.violations.nowMs();
     return new ShareHistory.Group(
         id,
         topic,
         count,
         hasDefaults ? DEFAULT_LOCK_MS : 1_000 + randomness.nextInt(4_000),
         hasDefaults ? DEFAULT_DELIVERY_LIMIT : 2 + randomness.nextInt(5),
-        readCommitted);
+        readCommitted,
+        keepsFailed,
+        queues.get(randomness.nextInt(queues.size())),
+        new ShareHistory.Failures(
+            randomness.nextInt(100),
+            randomness.chance(60) ? 1 + randomness.nextInt(3) : 0,
+            nowMs + randomness.nextInt(10_000),
+            randomness.chance(30) ? randomness.nextInt(8_000) : 0));
   }
 
   private void startShareGroup(
       ShareHistory.Group group, ClusterChecks checks, Violations violations) {
     Map<String, Object> configs = new TreeMap<>();
-    configs.put("share.auto.offset.reset", "earliest");
-    configs.put(
-        "share.isolation.level", group.readCommitted() ? "read_committed" : "read_uncommitted");
+    if (!keepsFailed) {
+      configs.put("share.auto.offset.reset", "earliest");
+    }
+    if (group.readCommitted() != keepsFailed) {
+      configs.put(
+          "share.isolation.level", group.readCommitted() ? "read_committed" : "read_uncommitted");
+    }
     configs.put("share.record.lock.duration.ms", group.lockMs());
     configs.put("share.delivery.count.limit", group.deliveryLimit());
     configs.put(
         "share.partition.max.record.locks", hasDefaults || randomness.chance(50) ? 2_000 : 100);
-    configs.put("errors.deadletterqueue.topic.name", group.deadLetterTopic());
-    configs.put("errors.deadletterqueue.copy.record.enable", randomness.chance(50));
+    if (group.queue() != Queue.NONE) {
+      configs.put(
+          QUEUE_NAME, group.queue() == Queue.MISNAMED ? "misnamed" : group.deadLetterTopic());
+    }
+    boolean copies = group.queue() != Queue.HEADERS;
+    if (copies != keepsFailed) {
+      configs.put("errors.deadletterqueue.copy.record.enable", copies);
+    }
+    configure(group, configs);
+    long offset = cluster.metadataEnd(1);
+    cluster.await(
+        "the configs of " + group.id(),
+        () ->
+            cluster.brokers().stream()
+                .allMatch(node -> requireNonNull(node.insight()).applied().offset() >= offset - 1));
+    ShareHistory history = new ShareHistory(checks, violations, group);
+    histories.add(history);
+    for (int i = 0; i < 2; i++) {
+      quiescers.add(new ShareWorker(cluster, i, history)::quiesce);
+    }
+  }
+
+  private void configure(ShareHistory.Group group, Map<String, Object> configs) {
     var resource =
         new IncrementalAlterConfigsRequestData.AlterConfigsResource()
             .setResourceType(ConfigResource.Type.GROUP.id())
@@ -185,47 +235,46 @@ final class GroupSetup {
             .responses()
             .get(0);
     Errors.forCode(result.errorCode()).maybeThrow();
-    long offset = cluster.metadataEnd(1);
-    cluster.await(
-        "the configs of " + group.id(),
-        () ->
-            cluster.brokers().stream()
-                .allMatch(node -> requireNonNull(node.insight()).applied().offset() >= offset - 1));
-    ShareHistory history = new ShareHistory(checks, violations, group);
-    histories.add(history);
-    for (int i = 0; i < 2; i++) {
-      quiescers.add(new ShareWorker(cluster, i, history)::quiesce);
-    }
   }
 
   void quiesce() {
     quiescers.forEach(Runnable::run);
   }
 
-  /** Waits for the backlog, however long it is, as long as the groups get on. */
+  /** All other records must finish while the poison ones still fail, and then those too. */
   void verify(Convergence end) {
     for (ShareHistory history : histories) {
-      List<Long> ends = history.endOffsets();
-      boolean getsOn = true;
-      while (getsOn && history.firstUnfinished(ends) != null) {
-        long before = history.progress();
-        getsOn =
-            end.await(
-                () ->
-                    "%s: share group %s to finish %s"
-                        .formatted(
-                            Invariant.SHARE_COMPLETE.word(),
-                            history.group().id(),
-                            history.firstUnfinished(ends)),
-                () -> history.firstUnfinished(ends) == null || history.progress() > before);
+      if (history.group().queue() == Queue.MISNAMED) {
+        configure(history.group(), Map.of(QUEUE_NAME, history.group().deadLetterTopic()));
       }
     }
+    histories.forEach(history -> awaitBacklog(history, end));
+    histories.forEach(ShareHistory::cure);
+    histories.forEach(history -> awaitBacklog(history, end));
     TaskHistory running = tasks;
     if (running != null) {
       boolean _ =
           end.await(
               () -> "a member for each task of the Streams group",
               () -> running.areAllRunning(partitions));
+    }
+  }
+
+  /** Waits for the backlog, however long it is, as long as the group gets on. */
+  private static void awaitBacklog(ShareHistory history, Convergence end) {
+    List<Long> ends = history.endOffsets();
+    boolean getsOn = true;
+    while (getsOn && history.firstUnfinished(ends) != null) {
+      long before = history.progress();
+      getsOn =
+          end.await(
+              () ->
+                  "%s: share group %s to finish %s"
+                      .formatted(
+                          Invariant.SHARE_COMPLETE.word(),
+                          history.group().id(),
+                          history.firstUnfinished(ends)),
+              () -> history.firstUnfinished(ends) == null || history.progress() > before);
     }
   }
 }

@@ -206,7 +206,7 @@ class ShareGroupCrossingsTest extends ShareGroupFixture {
     cluster.runForMs(5_000);
 
     assertThat(cluster.endOffset(1, "dlq.t")).isEqualTo(4);
-    assertThat(a.progress(1).get(1)).isZero();
+    assertThat(a.progress(1).get(1)).as("the lag, while the fifth letter waits").isPositive();
   }
 
   @Test

@@ -19,6 +19,8 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 /** A cluster whose topic {@code t} and coordinators' topics have one partition each. */
 abstract class ShareGroupFixture {
   static final String STATE = Topic.SHARE_GROUP_STATE_TOPIC_NAME;
+  static final Map<String, String> KAFKAS_RULE =
+      Map.of("tidemark.share.keep.failed.records", "false");
 
   ClusterDriver cluster;
 
@@ -33,7 +35,6 @@ abstract class ShareGroupFixture {
     cluster.create("t", replicas, topicConfigs);
     cluster.create(Topic.GROUP_METADATA_TOPIC_NAME, replicas);
     cluster.create(STATE, brokers == 1 ? replicas : List.of(2, 3, 1));
-    configure("share.auto.offset.reset", "earliest");
   }
 
   void configure(String key, Object value) {

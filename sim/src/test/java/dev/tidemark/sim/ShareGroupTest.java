@@ -217,8 +217,8 @@ class ShareGroupTest extends ShareGroupFixture {
   }
 
   @Test
-  void withoutADeadLetterQueueARecordIsFinishedAtItsDeliveryLimit() throws IOException {
-    start(1, Map.of());
+  void underKafkasRuleARecordIsFinishedAtItsDeliveryLimit() throws IOException {
+    start(1, KAFKAS_RULE);
     configure("share.delivery.count.limit", 2);
     ShareClient a = member("a");
     produce(1);
@@ -233,8 +233,8 @@ class ShareGroupTest extends ShareGroupFixture {
   }
 
   @Test
-  void aMisconfiguredDeadLetterQueueDoesNotStopTheGroup() throws IOException {
-    start(1, Map.of());
+  void underKafkasRuleTheLettersForAMisconfiguredQueueAreDropped() throws IOException {
+    start(1, KAFKAS_RULE);
     cluster.create("dlq.t", List.of(1));
     configure("errors.deadletterqueue.topic.name", "dlq.t");
     ShareClient a = member("a");

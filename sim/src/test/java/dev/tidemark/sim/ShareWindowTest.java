@@ -23,7 +23,6 @@ class ShareWindowTest extends ShareGroupFixture {
   private ShareClient startWithSmallWindow(String... topicConfigs) throws IOException {
     start(1, Map.of("log.cleaner.backoff.ms", "500"), topicConfigs);
     configure("share.partition.max.record.locks", 100);
-    configure("share.isolation.level", "read_committed");
     return member("a");
   }
 

@@ -92,7 +92,8 @@ public final class ConfigWarnings {
               broker::get);
       return problem == null
           ? List.of()
-          : List.of("Warning: dead letters for %s are dropped: %s.".formatted(topic, problem));
+          : List.of(
+              "Warning: dead letters for %s cannot be written: %s.".formatted(topic, problem));
     } catch (CommandException e) {
       return List.of();
     }

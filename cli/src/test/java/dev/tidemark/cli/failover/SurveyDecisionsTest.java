@@ -82,7 +82,8 @@ class SurveyDecisionsTest {
                 null,
                 null,
                 List.of(),
-                null)));
+                null,
+                List.of())));
   }
 
   private Survey survey(int leader, List<Integer> isr) {

@@ -12,6 +12,7 @@ import dev.tidemark.metadata.EffectiveConfigs;
 import dev.tidemark.metadata.EffectiveConfigs.Level;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.ReplicaTargets;
+import dev.tidemark.metadata.ShareDefaults;
 import dev.tidemark.metadata.TopicKeys;
 import java.util.ArrayList;
 import java.util.List;
@@ -282,7 +283,11 @@ public final class ConfigDescriptions {
     return all;
   }
 
-  private static @Nullable String groupDefault(ConfigKey key) {
+  private @Nullable String groupDefault(ConfigKey key) {
+    String ours = ShareDefaults.of(staticConfigs).groupConfigs().get(key.name);
+    if (ours != null) {
+      return ours;
+    }
     ConfigKey broker = GroupConfig.brokerSynonym(key.name).map(BrokerKeys::find).orElse(null);
     return broker == null ? ConfigDescription.defaultOf(key) : brokerDefault(broker);
   }

@@ -1,5 +1,7 @@
 package kafka.server.share;
 
+import static java.util.Objects.requireNonNull;
+
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -9,6 +11,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.consumer.internals.ShareAcquireMode;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
@@ -20,6 +23,7 @@ import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfigProvider;
 import org.apache.kafka.server.share.acknowledge.ShareAcknowledgementBatch;
 import org.apache.kafka.server.share.dlq.ShareGroupDLQManager;
 import org.apache.kafka.server.share.fetch.InFlightBatch;
+import org.apache.kafka.server.share.fetch.InFlightState;
 import org.apache.kafka.server.share.fetch.RecordState;
 import org.apache.kafka.server.share.fetch.ShareAcquiredRecords;
 import org.apache.kafka.server.share.metrics.SharePartitionMetrics;
@@ -39,6 +43,10 @@ import org.jspecify.annotations.Nullable;
  * window of offsets in flight. So it stops for ever once aborted, compacted or deleted records, or
  * those finished before a failover, fill that window. {@link #advance} and {@link #skip} prevent
  * that, through private methods.
+ *
+ * <p>Kafka also finishes a record at its delivery limit. For a broker that keeps such records, it
+ * sees the limit only while it acquires, where the limit makes it deliver suspect records alone.
+ * The caller can {@link #hold} a record back instead, and {@link #widen} the window behind it.
  */
 @NullMarked
 public final class ShardSharePartition {
@@ -46,7 +54,11 @@ public final class ShardSharePartition {
   private static final MethodHandle ADVANCE;
   private static final MethodHandle ARCHIVE_MISSING;
   private static final MethodHandle MOVE_GAP;
+  private static final MethodHandle FINISHED_COUNT;
   private static final SharePartitionMetrics NO_METRICS;
+
+  /** Kafka's class and the protocol count the offsets of a window in 32 bits. */
+  private static final int MAX_WIDENING = 2_000_000_000;
 
   static {
     try {
@@ -67,6 +79,8 @@ public final class ShardSharePartition {
               SharePartition.class,
               "maybeUpdatePersisterGapWindowStartOffset",
               MethodType.methodType(void.class, long.class));
+      FINISHED_COUNT =
+          lookup.findGetter(SharePartition.class, "deliveryCompleteCount", AtomicInteger.class);
       NO_METRICS = NoPartitionMetrics.create();
     } catch (ReflectiveOperationException e) {
       throw new LinkageError("This version of Kafka's SharePartition is not supported", e);
@@ -77,6 +91,11 @@ public final class ShardSharePartition {
 
   /** The records in flight, by first offset. */
   private final NavigableMap<Long, InFlightBatch> batches;
+
+  private boolean isAcquiring;
+
+  /** How many finished offsets do not count toward the window's limit. */
+  private int widening;
 
   /**
    * What a share partition calls. An exception from one of these would be lost in a future.
@@ -94,7 +113,8 @@ public final class ShardSharePartition {
 
   /** Throws if the stored state is invalid. */
   @SuppressWarnings("unchecked") // the field's declared type
-  public ShardSharePartition(String groupId, TopicIdPartition id, int leaderEpoch, Ports ports) {
+  public ShardSharePartition(
+      String groupId, TopicIdPartition id, int leaderEpoch, boolean keepsFailed, Ports ports) {
     // The config provider has no use for defaults, and a start offset makes lookups unnecessary.
     partition =
         new SharePartition(
@@ -114,7 +134,17 @@ public final class ShardSharePartition {
             null,
             NO_METRICS,
             () -> true,
-            ports.deadLetters);
+            ports.deadLetters) {
+          @Override
+          int maxDeliveryCount() {
+            return keepsFailed && !isAcquiring ? Integer.MAX_VALUE : super.maxDeliveryCount();
+          }
+
+          @Override
+          int maxInFlightRecords() {
+            return super.maxInFlightRecords() + Math.min(widening, deliveryCompleteCount());
+          }
+        };
     batches = (NavigableMap<Long, InFlightBatch>) invoke(BATCHES);
     Void _ = partition.maybeInitialize().getNow(null);
   }
@@ -256,7 +286,7 @@ public final class ShardSharePartition {
     return limit;
   }
 
-  private static boolean isFinished(RecordState state, boolean isBeingStored) {
+  static boolean isFinished(RecordState state, boolean isBeingStored) {
     return !isBeingStored && (state == RecordState.ACKNOWLEDGED || state == RecordState.ARCHIVED);
   }
 
@@ -306,9 +336,11 @@ public final class ShardSharePartition {
             Optional.of(aborted),
             OptionalInt.empty(),
             false);
+    isAcquiring = true; // an exception closes the partition
     ShareAcquiredRecords acquired =
         partition.acquire(
             memberId, mode, batchSize, maxRecords, offset, read, FetchIsolation.TXN_COMMITTED);
+    isAcquiring = false;
     return new ShareFetchResponseData.PartitionData()
         .setAcquiredRecords(acquired.acquiredRecords())
         .setRecords(
@@ -334,6 +366,99 @@ public final class ShardSharePartition {
   /** Releases all records that a member has locked. */
   public void release(String memberId) {
     var _ = partition.releaseAcquiredRecords(memberId); // a failed write closes the partition
+  }
+
+  /** Whether the offset is accepted or archived, or below the start offset. */
+  public boolean isFinished(long offset) {
+    InFlightBatch batch = batchAt(offset);
+    return offset < startOffset()
+        || batch == null
+        || isFinished(
+            batch.offsetState() == null ? batch.batchState() : stateAt(offset).state(), false);
+  }
+
+  /** Gives each offset of the batch a state of its own, if they share one. */
+  private NavigableMap<Long, InFlightState> statesAround(long offset) {
+    InFlightBatch batch = requireNonNull(batchAt(offset));
+    batch.maybeInitializeOffsetStateUpdate();
+    return batch.offsetState();
+  }
+
+  private InFlightState stateAt(long offset) {
+    return requireNonNull(statesAround(offset).get(offset));
+  }
+
+  /**
+   * Keeps an available record from being delivered. That is not stored.
+   *
+   * @return its delivery count, or -1 if it is not available, or its release is still being stored
+   */
+  public int hold(long offset) {
+    InFlightBatch batch = batchAt(offset);
+    if (offset < startOffset()
+        || batch == null
+        || (batch.offsetState() == null
+            && (batch.batchState() != RecordState.AVAILABLE
+                || batch.batchHasOngoingStateTransition()))) {
+      return -1;
+    }
+    InFlightState state = stateAt(offset);
+    if (state.state() != RecordState.AVAILABLE || state.hasOngoingStateTransition()) {
+      return -1;
+    }
+    replace(offset, RecordState.ARCHIVING); // the one state that is neither final nor offered
+    return state.deliveryCount();
+  }
+
+  /** Makes a record that is {@linkplain #hold held} available again. */
+  public void offer(long offset) {
+    replace(offset, RecordState.AVAILABLE);
+    partition.updateFindNextFetchOffset(true);
+  }
+
+  private void replace(long offset, RecordState state) {
+    int count = Math.min(stateAt(offset).deliveryCount(), Short.MAX_VALUE - 1); // 16 bits are sent
+    statesAround(offset)
+        .put(offset, new InFlightState(state, count, InFlightState.EMPTY_MEMBER_ID));
+  }
+
+  /** Finishes a record that is {@linkplain #hold held}, once its dead letter is written. */
+  public void deadLetter(long offset) {
+    InFlightState state = stateAt(offset);
+    partition.initiateDLQAndArchive(
+        state::archive,
+        offset,
+        offset,
+        (short) state.deliveryCount(),
+        ShareGroupDLQManager.DELIVERY_COUNT_EXCEEDED);
+  }
+
+  /** Whether no offset may be added to the window. */
+  public boolean isFull() {
+    return !batches.isEmpty()
+        && partition.endOffset() - startOffset() + 1 >= partition.maxInFlightRecords();
+  }
+
+  /**
+   * Folds the finished offsets in the window, and lets as many others in.
+   *
+   * @return whether anything has changed
+   */
+  public boolean widen() {
+    FinishedRuns runs =
+        new FinishedRuns(batches, startOffset(), gapStart() < 0 ? Long.MAX_VALUE : gapStart());
+    ((AtomicInteger) invoke(FINISHED_COUNT)).addAndGet((int) runs.gapOffsets());
+    int before = widening;
+    widening = Math.min(partition.deliveryCompleteCount(), MAX_WIDENING);
+    if (!runs.changes().isEmpty()) {
+      var _ = partition.writeShareGroupState(runs.changes()); // a failed write closes the partition
+    }
+    return widening != before || !runs.changes().isEmpty();
+  }
+
+  /** Counts finished offsets toward the window's limit again. */
+  public void narrow() {
+    widening = 0;
   }
 
   /** Stores the start offset and the number of finished records behind it. */

@@ -82,6 +82,9 @@ public final class Doctor {
     hanging.forEach(one -> found.add(Observation.of(hanging(one)).in(one.topic()).grouped()));
     TopicChecks.checkIsrs(survey, found);
     TopicChecks.checkRestores(survey, found);
+    survey
+        .snapshots()
+        .forEach(one -> one.stuck().forEach(stuck -> found.add(QueueChecks.of(stuck))));
     LinkChecks.run(survey, found);
     RemoteChecks.run(survey, found);
     survey.snapshots().forEach(snapshot -> HealingChecks.run(snapshot, found));

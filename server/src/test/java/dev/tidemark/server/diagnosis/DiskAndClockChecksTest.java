@@ -66,7 +66,8 @@ class DiskAndClockChecksTest {
             null,
             null,
             overdue,
-            null);
+            null,
+            List.of());
     Survey survey =
         new Survey(
             true,

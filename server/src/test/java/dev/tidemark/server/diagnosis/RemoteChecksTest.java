@@ -54,7 +54,8 @@ class RemoteChecksTest {
             null,
             null,
             List.of(),
-            new BucketStatus(state, detail, 180_000, "", ""));
+            new BucketStatus(state, detail, 180_000, "", ""),
+            List.of());
     var dir =
         new DescribeLogDirsResult()
             .setLogDir("/data")

@@ -53,6 +53,7 @@ public final class MirrorReports {
         null,
         null,
         List.of(),
-        null);
+        null,
+        List.of());
   }
 }

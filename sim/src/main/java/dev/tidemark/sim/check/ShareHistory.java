@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.image.TopicImage;
@@ -34,15 +35,41 @@ public final class ShareHistory {
   private final long[] storedStarts;
   private final long[] verifiedTo;
   private final Map<Integer, Long> lettersReadTo = new HashMap<>();
+  private boolean isCured;
 
-  /** A share group that starts at the earliest offset of one topic. */
+  /** What a group's dead-letter queue takes. */
+  public enum Queue {
+    NONE,
+    HEADERS,
+    RECORDS,
+    /** Nothing, since its name is wrong; once the faults are over, records. */
+    MISNAMED
+  }
+
+  /**
+   * How a group's members fail, apart from their random releases.
+   *
+   * @param firstPoisonOffset in each partition, where the records start that they always release
+   * @param outageMs how long they release every record
+   */
+  public record Failures(
+      long firstPoisonOffset, int poisonCount, long outageStartMs, int outageMs) {}
+
+  /**
+   * A share group that starts at the earliest offset of one topic.
+   *
+   * @param keepsFailed whether only a whole dead letter may end a record at its delivery limit
+   */
   public record Group(
       String id,
       String topic,
       int partitions,
       int lockMs,
       int deliveryLimit,
-      boolean readCommitted) {
+      boolean readCommitted,
+      boolean keepsFailed,
+      Queue queue,
+      Failures failures) {
     public String deadLetterTopic() {
       return "dlq." + id;
     }
@@ -67,7 +94,7 @@ public final class ShareHistory {
     private long finishedAtMs = Long.MAX_VALUE;
     private boolean mayBeAccepted;
     private boolean mayBeRejected;
-    private boolean isDeadLetter;
+    private final List<DecodedRecord> letters = new ArrayList<>(0);
   }
 
   public ShareHistory(ClusterChecks checks, Violations violations, Group group) {
@@ -84,6 +111,23 @@ public final class ShareHistory {
 
   public Group group() {
     return group;
+  }
+
+  /** Whether the members must release the record at an offset. */
+  public boolean fails(long offset) {
+    long intoOutageMs = nowMs() - group.failures.outageStartMs;
+    return isPoison(offset) || (intoOutageMs >= 0 && intoOutageMs < group.failures.outageMs);
+  }
+
+  private boolean isPoison(long offset) {
+    long index = offset - group.failures.firstPoisonOffset;
+    return !isCured && index >= 0 && index < group.failures.poisonCount;
+  }
+
+  /** Lets the members accept the poison records, which {@link #firstUnfinished} then requires. */
+  public void cure() {
+    isCured = true;
+    Arrays.fill(verifiedTo, 0);
   }
 
   public long nowMs() {
@@ -218,7 +262,7 @@ public final class ShareHistory {
         .toList();
   }
 
-  /** The first record below the given offsets that is not accounted for; null if there is none. */
+  /** The first record below the given offsets that is neither accounted for nor poison, or null. */
   public @Nullable String firstUnfinished(List<Long> endOffsets) {
     readDeadLetters();
     String first = null;
@@ -245,8 +289,11 @@ public final class ShareHistory {
       for (DecodedRecord record : batch.records()) {
         Offset one = at(partition, record.offset());
         verifiedTo[partition] = Math.max(verifiedTo[partition], record.offset());
-        if (!(one.mayBeAccepted && one.epochs.contains(batch.batch.partitionLeaderEpoch()))
-            && !one.isDeadLetter
+        boolean mayBeFinished =
+            one.mayBeAccepted || (one.mayBeRejected && group.queue == Queue.NONE);
+        if (!(mayBeFinished && one.epochs.contains(batch.batch.partitionLeaderEpoch()))
+            && one.letters.stream().noneMatch(letter -> ends(letter, partition, record, one))
+            && !isPoison(record.offset())
             && record.offset() >= log.deletableOffset()
             && !log.isRemovable(batch, record)) {
           return false;
@@ -254,6 +301,17 @@ public final class ShareHistory {
       }
     }
     return true;
+  }
+
+  private boolean ends(DecodedRecord letter, int partition, DecodedRecord record, Offset one) {
+    if (!group.keepsFailed
+        || log(partition).hasLostRecords() // the letter may be for the offset's earlier record
+        || (group.queue == Queue.HEADERS && one.mayBeRejected)) {
+      return true;
+    }
+    List<Header> own =
+        letter.headers().stream().filter(header -> !header.key().startsWith(HEADER)).toList();
+    return record.hasContentOf(new DecodedRecord(0, 0, letter.key(), letter.value(), own));
   }
 
   private void readDeadLetters() {
@@ -272,7 +330,7 @@ public final class ShareHistory {
     int partition = (int) number(letter, "partition");
     long offset = number(letter, "offset");
     Offset one = at(partition, offset);
-    one.isDeadLetter = true;
+    one.letters.add(letter);
     if (!one.mayBeRejected && number(letter, "delivery.count") < group.deliveryLimit) {
       violation(
           Invariant.SHARE_COMPLETE, where(partition, offset) + " is a dead letter without a cause");

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Supplier;
+import java.util.function.LongFunction;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.common.message.ShareFetchResponseData.PartitionData;
 import org.apache.kafka.common.record.internal.Record;
@@ -73,7 +73,7 @@ final class HeldRecords {
 
   /** Renews all locks, and keeps the ranges. */
   List<Ack> renew() {
-    return ranges.stream().map(range -> ack(range, () -> AcknowledgeType.RENEW, true)).toList();
+    return ranges.stream().map(range -> ack(range, offset -> AcknowledgeType.RENEW, true)).toList();
   }
 
   /** Decides about all records, or forgets some so that their locks expire. */
@@ -82,12 +82,14 @@ final class HeldRecords {
     for (Range range : ranges) {
       AcknowledgeType common = acceptsAll ? AcknowledgeType.ACCEPT : drawType();
       boolean isMixed = !acceptsAll && randomness.chance(20);
+      boolean hasFailure = range.records.stream().anyMatch(history::fails);
       if (acceptsAll || !randomness.chance(2)) {
         acks.add(
             ack(
                 range,
-                isMixed ? this::drawType : () -> common,
-                !isMixed && range.records.size() == range.last - range.first + 1));
+                offset ->
+                    history.fails(offset) ? AcknowledgeType.RELEASE : isMixed ? drawType() : common,
+                !isMixed && !hasFailure && range.records.size() == range.last - range.first + 1));
       }
     }
     ranges.clear();
@@ -100,11 +102,11 @@ final class HeldRecords {
         : randomness.chance(75) ? AcknowledgeType.RELEASE : AcknowledgeType.REJECT;
   }
 
-  private Ack ack(Range range, Supplier<AcknowledgeType> decision, boolean isUniform) {
+  private Ack ack(Range range, LongFunction<AcknowledgeType> decision, boolean isUniform) {
     SortedMap<Long, AcknowledgeType> decisions = new TreeMap<>();
     List<Byte> types = new ArrayList<>();
     for (long offset = range.first; offset <= range.last; offset++) {
-      AcknowledgeType type = decision.get();
+      AcknowledgeType type = decision.apply(offset);
       boolean isRecord = range.records.contains(offset);
       types.add(isRecord || isUniform ? type.id : GAP);
       if (isRecord) {

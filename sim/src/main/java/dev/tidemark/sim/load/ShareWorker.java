@@ -42,7 +42,7 @@ public final class ShareWorker {
     client.execute(this::heartbeat);
   }
 
-  /** Accepts every record from now on, without delay. */
+  /** Accepts every record that can succeed from now on, without delay. */
   public void quiesce() {
     sessions.forEach(ShareReads::quiesce);
   }

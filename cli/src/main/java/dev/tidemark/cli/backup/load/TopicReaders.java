@@ -1,20 +1,18 @@
 package dev.tidemark.cli.backup.load;
 
+import dev.tidemark.acl.NewReaders;
 import dev.tidemark.cli.backup.store.SavedCluster;
 import dev.tidemark.cli.backup.transfer.ClusterAccess;
 import dev.tidemark.cli.backup.transfer.ClusterException;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.CommandText;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.PatternType;
@@ -25,9 +23,6 @@ import org.apache.kafka.common.resource.ResourceType;
 record TopicReaders(ClusterAccess cluster, RestoreOptions options, PlanText text) {
   /** Described only if it is set, and not at all by release 0.3.0. */
   private static final String ALLOW_EVERYONE = "allow.everyone.if.no.acl.found";
-
-  private static final String ANYONE = "User:*";
-  private static final String ANY_HOST = "*";
 
   /** For topics that are restored without the cluster's ACLs. */
   void check(List<TopicState> topics, List<SavedCluster.Acl> saved)
@@ -67,7 +62,7 @@ record TopicReaders(ClusterAccess cluster, RestoreOptions options, PlanText text
         .forEach(onOriginal::add);
     boolean isOpenByDefault =
         onCopy.isEmpty() != onOriginal.isEmpty() && admitsEveryoneWithoutAcls();
-    Set<String> readers = newReaders(onOriginal, onCopy, isOpenByDefault);
+    Set<String> readers = NewReaders.of(bindings(onOriginal), bindings(onCopy), isOpenByDefault);
     readers.removeIf(one -> one.equals(options.principal())); // who has the backup anyway
     if (readers.isEmpty()) {
       if (onCopy.isEmpty() && !onOriginal.isEmpty() && !isOpenByDefault) {
@@ -120,60 +115,7 @@ record TopicReaders(ClusterAccess cluster, RestoreOptions options, PlanText text
         .collect(Collectors.toCollection(ArrayList::new));
   }
 
-  /** Tries each principal and host that an ACL names. The wildcards stand for all others. */
-  private static Set<String> newReaders(
-      List<SavedCluster.Acl> onOriginal, List<SavedCluster.Acl> onCopy, boolean isOpenByDefault) {
-    Set<String> principals = new HashSet<>(Set.of(ANYONE));
-    Set<String> hosts = new HashSet<>(Set.of(ANY_HOST));
-    for (SavedCluster.Acl acl : Stream.concat(onOriginal.stream(), onCopy.stream()).toList()) {
-      principals.add(acl.principal());
-      hosts.add(acl.host());
-    }
-    Set<String> readers = new TreeSet<>();
-    for (String principal : principals) {
-      for (String host : hosts) {
-        List<SavedCluster.Acl> before = forReading(onOriginal, principal);
-        List<SavedCluster.Acl> after = forReading(onCopy, principal);
-        boolean readsCopy = onCopy.isEmpty() ? isOpenByDefault : admit(after, host);
-        boolean readsOriginal =
-            onOriginal.isEmpty()
-                ? isOpenByDefault
-                : admit(before, host) && !mayLoseDenial(before, after, host);
-        if (readsCopy && !readsOriginal) {
-          readers.add(principal);
-        }
-      }
-    }
-    return readers;
-  }
-
-  private static List<SavedCluster.Acl> forReading(List<SavedCluster.Acl> acls, String principal) {
-    return acls.stream()
-        .filter(acl -> acl.operation() == AclOperation.READ || acl.operation() == AclOperation.ALL)
-        .filter(acl -> acl.principal().equals(principal) || acl.principal().equals(ANYONE))
-        .toList();
-  }
-
-  private static boolean admit(List<SavedCluster.Acl> acls, String host) {
-    return acls.stream()
-        .filter(acl -> acl.host().equals(host) || acl.host().equals(ANY_HOST))
-        .map(SavedCluster.Acl::permission)
-        .collect(Collectors.toSet())
-        .equals(Set.of(AclPermissionType.ALLOW));
-  }
-
-  /** A CIDR range is assumed to overlap any other host. */
-  private static boolean mayLoseDenial(
-      List<SavedCluster.Acl> before, List<SavedCluster.Acl> after, String host) {
-    Set<String> lost = deniedHosts(before);
-    lost.removeAll(deniedHosts(after));
-    return lost.stream().anyMatch(denied -> denied.contains("/") || host.contains("/"));
-  }
-
-  private static Set<String> deniedHosts(List<SavedCluster.Acl> acls) {
-    return acls.stream()
-        .filter(acl -> acl.permission() == AclPermissionType.DENY)
-        .map(SavedCluster.Acl::host)
-        .collect(Collectors.toCollection(HashSet::new));
+  private static List<AclBinding> bindings(List<SavedCluster.Acl> acls) {
+    return acls.stream().map(SavedCluster.Acl::binding).toList();
   }
 }
