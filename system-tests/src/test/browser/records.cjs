@@ -57,6 +57,8 @@ async function browse(page) {
 
   await page.goto(`${url}#/topics/payments`);
   await shows(".record", /Pending.*open/);
+  assert.equal(await page.locator(".record", { hasText: "aborted" }).count(), 0);
+  await page.getByLabel("Aborted records").selectOption("show");
   await shows(".record", /Aborted.*aborted/);
   assert.equal(await page.locator(".record", { hasText: "committed" }).locator(".badge").count(), 0);
   await look("transactions-of-a-topic");

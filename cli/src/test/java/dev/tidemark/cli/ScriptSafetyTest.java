@@ -6,14 +6,18 @@ import dev.tidemark.cli.common.DurationConverter;
 import dev.tidemark.cli.common.TimeConverter;
 import dev.tidemark.config.ConfigDefinition;
 import dev.tidemark.server.node.BrokerProcess;
+import dev.tidemark.testing.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -74,7 +78,6 @@ class ScriptSafetyTest {
   void theIdleTimeoutStartsOnceTheConsumerHasJoined() {
     assertThat(ok("consume jobs --group nightly --from-beginning --timeout-ms 1").out())
         .hasLineCount(10);
-    ok("config set --group workers share.auto.offset.reset=earliest");
     assertThat(ok("consume jobs --share-group workers --timeout-ms 1000").out()).hasLineCount(10);
     assertThat(ok("consume jobs --share-group workers --timeout-ms 1").out()).isEmpty();
   }
@@ -90,7 +93,7 @@ class ScriptSafetyTest {
   }
 
   @Test
-  void anExportWarnsOfAbortedRecords() throws Exception {
+  void anExportLeavesOutAbortedRecords() throws Exception {
     Map<String, Object> configs =
         Map.of("bootstrap.servers", "127.0.0.1:" + broker.port(), "transactional.id", "shop");
     try (var producer =
@@ -103,10 +106,65 @@ class ScriptSafetyTest {
       }
     }
     String export = " --from-beginning -e --format json";
-    assertThat(ok("consume aborted" + export).err()).contains("includes aborted ones");
-    assertThat(ok("consume aborted" + export + " --isolation-level read_committed").err())
-        .doesNotContain("aborted ones");
-    assertThat(ok("consume jobs" + export).err()).doesNotContain("aborted ones");
+    assertThat(ok("consume aborted" + export).out()).isEmpty();
+    assertThat(ok("consume aborted --consistency linearizable").out()).isEmpty();
+    assertThat(ok("consume aborted" + export + " --isolation-level read_uncommitted").out())
+        .hasLineCount(2);
+  }
+
+  @Test
+  void aReadThatAnOpenTransactionHoldsUpSaysSo() throws Exception {
+    Map<String, Object> configs =
+        Map.of("bootstrap.servers", "127.0.0.1:" + broker.port(), "transactional.id", "slow");
+    try (var producer =
+        new KafkaProducer<>(configs, new StringSerializer(), new StringSerializer())) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      producer.send(new ProducerRecord<>("held", "open")).get();
+      String ended = "the read of held-0 has ended at an open transaction";
+      String waits = "Waiting: held-0 has an open transaction";
+
+      assertThat(ok("consume held --from-beginning -e").err()).contains(ended);
+      assertThat(ok("consume held --consistency eventual").err()).contains(ended);
+      assertThat(ok("consume held --from-beginning --timeout-ms 4000").err())
+          .contains(waits, ended);
+      assertThat(ok("consume held --share-group held --timeout-ms 4000").err())
+          .contains(waits, ended);
+      assertThat(ok("consume held --offset 1 -e").out()).isEmpty();
+      assertThat(ok("consume held --from-beginning -e --isolation-level read_uncommitted").err())
+          .doesNotContain("transaction");
+      producer.abortTransaction();
+    }
+  }
+
+  @Test
+  void doctorNamesAJobThatAlwaysFails() throws Exception {
+    run("good\nbad\n", "produce failing").requireSuccess();
+    Map<String, Object> configs =
+        Map.of(
+            "bootstrap.servers", "127.0.0.1:" + broker.port(),
+            "group.id", "crew",
+            "share.acknowledgement.mode", "explicit");
+    try (var worker =
+        new KafkaShareConsumer<>(configs, new StringDeserializer(), new StringDeserializer())) {
+      worker.subscribe(List.of("failing"));
+      Await.until(
+          "a delivery beyond the limit",
+          () -> {
+            int deliveries = 0;
+            for (var job : worker.poll(Duration.ofMillis(100))) {
+              boolean fails = job.value().equals("bad");
+              worker.acknowledge(job, fails ? AcknowledgeType.RELEASE : AcknowledgeType.ACCEPT);
+              deliveries = job.deliveryCount().orElseThrow();
+            }
+            return deliveries > 5;
+          });
+    }
+
+    String show = "consume failing --partition 0 --offset 1 --max-messages 1";
+    assertThat(run("", "doctor --format json").out())
+        .contains("stuck-record", "Share group crew has not finished offset 1 in", show);
+    assertThat(ok(show).out()).isEqualTo("bad\n");
   }
 
   @Test

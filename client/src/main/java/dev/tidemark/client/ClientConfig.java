@@ -46,12 +46,14 @@ final class ClientConfig {
   private final Duration timeout;
   private final Duration followerWait;
   private final boolean readCommitted;
+  private final boolean awaitsTransactions;
 
   ClientConfig(Map<String, ?> configs) {
     given = new HashMap<>(configs);
     timeout = removeMillis(TIMEOUT, 30_000);
     followerWait = removeMillis(WAIT, 50);
-    String isolation = Objects.toString(given.remove(ISOLATION), "read_uncommitted").strip();
+    awaitsTransactions = given.get(ISOLATION) == null;
+    String isolation = Objects.toString(given.remove(ISOLATION), "read_committed").strip();
     readCommitted = isolation.equals("read_committed");
     if (!readCommitted && !isolation.equals("read_uncommitted")) {
       throw new ConfigException(ISOLATION, isolation, "use read_committed or read_uncommitted");
@@ -101,6 +103,14 @@ final class ClientConfig {
 
   boolean isReadCommitted() {
     return readCommitted;
+  }
+
+  /**
+   * Whether a staleness bound also covers the writes behind an open transaction. Only an
+   * application that names read_committed expects its reads to end before them.
+   */
+  boolean awaitsTransactions() {
+    return awaitsTransactions;
   }
 
   boolean hasRack() {

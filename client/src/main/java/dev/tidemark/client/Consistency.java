@@ -9,9 +9,10 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a read of one partition must include. A read that cannot meet its level fails. With {@code
- * isolation.level=read_committed}, {@link #bounded} and {@link #linearizable} cover only the
- * records below the last stable offset, and {@link #session} waits until its token is below that.
+ * What a read of one partition must include. A read that cannot meet its level fails. By default,
+ * each level waits for the open transactions before the records that it must include. With an
+ * explicit {@code isolation.level=read_committed}, {@link #bounded} and {@link #linearizable} cover
+ * only the records below the last stable offset instead.
  */
 public final class Consistency {
   private static final Consistency EVENTUAL = new Consistency(null, List.of());

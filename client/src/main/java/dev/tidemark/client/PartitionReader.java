@@ -178,7 +178,10 @@ final class PartitionReader {
             page.nextOffset(),
             page.highWatermark(),
             token,
-            Optional.ofNullable(reached).map(point -> point.stalenessAt(read.deadline().start())),
+            Optional.ofNullable(reached)
+                .filter(points::provesFreshness)
+                .or(() -> Optional.ofNullable(read.point()))
+                .map(point -> point.stalenessAt(read.deadline().start())),
             config.hasRack() && route == Route.LEADER));
   }
 }

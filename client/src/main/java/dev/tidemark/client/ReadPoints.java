@@ -13,6 +13,7 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
@@ -21,10 +22,12 @@ final class ReadPoints {
   private final Admin admin;
   private final TopicCache topics;
   private final boolean readCommitted;
+  private final boolean awaitsTransactions;
   private final Map<TopicPartition, ReadPoint> newest = new ConcurrentHashMap<>();
 
-  ReadPoints(Admin admin, TopicCache topics, boolean readCommitted) {
+  ReadPoints(Admin admin, TopicCache topics, boolean readCommitted, boolean awaitsTransactions) {
     this.readCommitted = readCommitted;
+    this.awaitsTransactions = awaitsTransactions;
     this.admin = admin;
     this.topics = topics;
   }
@@ -41,9 +44,40 @@ final class ReadPoints {
       return null;
     }
     ReadPoint point = cached(partition, topics.id(partition, deadline));
-    return point != null && point.stalenessAt(deadline.start()).compareTo(bound) <= 0
-        ? point
-        : request(partition, deadline);
+    if (point == null || point.stalenessAt(deadline.start()).compareTo(bound) > 0) {
+      point = request(partition, deadline);
+    }
+    return provesFreshness(point) ? point : afterOpenTransactions(point, partition, deadline);
+  }
+
+  /** Whether a read up to the point's readable end includes all that a staleness bound promises. */
+  boolean provesFreshness(ReadPoint point) {
+    return !awaitsTransactions || point.readableEnd() >= point.highWatermark();
+  }
+
+  /**
+   * Waits until all below the point's high watermark is readable. Later transactions may be open.
+   */
+  private ReadPoint afterOpenTransactions(
+      ReadPoint point, TopicPartition partition, Deadline deadline) {
+    ReadPoint now = point;
+    try {
+      while (now.readableEnd() < Math.min(point.highWatermark(), now.highWatermark())) {
+        deadline.backOff("a transaction");
+        now = request(partition, deadline);
+      }
+    } catch (TimeoutException e) {
+      throw new TimeoutException(
+          "Timed out after %d ms waiting for the open transaction at offset %d of %s. See 'tidemark transaction list', or set isolation.level=read_committed to read only up to it."
+              .formatted(deadline.timeout().toMillis(), now.readableEnd(), partition),
+          e);
+    }
+    return new ReadPoint(
+        now.topicId(),
+        now.leaderEpoch(),
+        now.readableEnd(),
+        now.readableEnd(),
+        point.requestedAt());
   }
 
   /** Returns a read point that was requested after this call started. */
@@ -51,18 +85,22 @@ final class ReadPoints {
     while (true) {
       Uuid topicId = topics.id(partition, deadline);
       Moment requestedAt = Moment.now();
-      // In this order, the last stable offset cannot exceed the high watermark.
+      // In this order, only an open transaction keeps the second below the first.
+      ListOffsetsResultInfo latest = latestOffset(partition, READ_UNCOMMITTED, deadline);
       ListOffsetsResultInfo readable =
-          latestOffset(partition, readCommitted ? READ_COMMITTED : READ_UNCOMMITTED, deadline);
-      ListOffsetsResultInfo latest =
-          readCommitted ? latestOffset(partition, READ_UNCOMMITTED, deadline) : readable;
+          readCommitted ? latestOffset(partition, READ_COMMITTED, deadline) : latest;
       if (topics.isCurrent(partition.topic(), topicId, deadline)
           && readable != null
           && latest != null
           && readable.leaderEpoch().equals(latest.leaderEpoch())) {
         int epoch = latest.leaderEpoch().orElse(-1); // a mirror without records has none
         ReadPoint point =
-            new ReadPoint(topicId, epoch, latest.offset(), readable.offset(), requestedAt);
+            new ReadPoint(
+                topicId,
+                epoch,
+                latest.offset(),
+                Math.min(readable.offset(), latest.offset()),
+                requestedAt);
         // If a newer epoch is already known, this response came from a deposed leader, so retry.
         if (newest.merge(partition, point, ReadPoints::newer).sameEpoch(point)) {
           return point;

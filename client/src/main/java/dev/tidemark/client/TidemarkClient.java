@@ -42,7 +42,7 @@ public final class TidemarkClient implements AutoCloseable {
     this.config = config;
     admin = clients.admin(config.admin());
     topics = new TopicCache(admin);
-    points = new ReadPoints(admin, topics, config.isReadCommitted());
+    points = new ReadPoints(admin, topics, config.isReadCommitted(), config.awaitsTransactions());
     cursors =
         new CursorPool(key -> new Cursor(key, clients.consumer(config.consumer(key.route()))));
     reader = new PartitionReader(config, topics, points, cursors);
@@ -57,8 +57,8 @@ public final class TidemarkClient implements AutoCloseable {
   /**
    * Creates a client from Kafka's client configs. {@code client.rack} enables follower reads,
    * {@code tidemark.read.wait.ms} (50) limits the wait for a follower, and {@code
-   * default.api.timeout.ms} (30,000) limits a read. With {@code isolation.level=read_committed},
-   * reads and views omit aborted transactions and end at the last stable offset.
+   * default.api.timeout.ms} (30,000) limits a read. Reads and views omit aborted transactions and
+   * end at the last stable offset, unless {@code isolation.level=read_uncommitted}.
    *
    * @throws ConfigException for {@code acks=0}, or a config that would break a consistency level
    */

@@ -99,6 +99,17 @@ public final class SupportedConfigs {
       add(ConfigDefinition.ofBaseUrl("tidemark.http.public.url"));
   public static final ConfigDefinition<Boolean> TIDEMARK_HTTP_CONSOLE_CHANGES =
       add(ConfigDefinition.ofBoolean("tidemark.http.console.changes.enable", false));
+  public static final ConfigDefinition<String> TIDEMARK_HTTP_READ_CONSISTENCY =
+      add(
+          ConfigDefinition.ofChoice(
+              "tidemark.http.read.consistency", "linearizable", "linearizable", "eventual"));
+  public static final ConfigDefinition<String> TIDEMARK_HTTP_READ_ISOLATION =
+      add(
+          ConfigDefinition.ofChoice(
+              "tidemark.http.read.isolation",
+              "read_committed",
+              "read_committed",
+              "read_uncommitted"));
   public static final ConfigDefinition<Long> TIDEMARK_SSL_RELOAD_INTERVAL_MS =
       add(ConfigDefinition.ofLong("tidemark.ssl.reload.interval.ms", 5_000L, 0));
   public static final ConfigDefinition<String> TIDEMARK_LINK_CONFIG_DIR =

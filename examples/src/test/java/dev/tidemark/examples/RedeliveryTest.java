@@ -24,8 +24,7 @@ class RedeliveryTest {
   @Test
   void aJobWhoseLockExpiresIsDeliveredAgain(TidemarkCluster cluster, @Bootstrap String servers)
       throws Exception {
-    ShareGroup group =
-        cluster.shareGroup("workers").configure("share.auto.offset.reset", "earliest");
+    ShareGroup group = cluster.shareGroup("workers");
     try (var producer = Clients.producer(servers);
         var slow = worker(servers);
         var other = worker(servers)) {

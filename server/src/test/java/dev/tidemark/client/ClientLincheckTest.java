@@ -58,7 +58,7 @@ class ClientLincheckTest {
                   throw unavailable;
                 });
     explore(() -> {
-      ReadPoints points = new ReadPoints(admin, new TopicCache(admin), false);
+      ReadPoints points = new ReadPoints(admin, new TopicCache(admin), false, false);
       var resolver = new TokenResolver(PARTITION, config, points, null, Runnable::run);
       var first =
           new TokenResolver.Acknowledged(

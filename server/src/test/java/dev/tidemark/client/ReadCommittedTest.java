@@ -7,6 +7,7 @@ import static dev.tidemark.client.Consistency.session;
 import static dev.tidemark.client.TidemarkClient.EARLIEST;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.tidemark.server.node.BrokerProcess;
@@ -168,7 +169,13 @@ class ReadCommittedTest {
           assertThat(result.redirected()).isFalse();
         }
       }
-      assertThat(values(connect().read(ORDERS, EARLIEST, linearizable()))).hasSize(4);
+      assertThat(
+              values(
+                  connect("isolation.level", "read_uncommitted")
+                      .read(ORDERS, EARLIEST, linearizable())))
+          .hasSize(4);
+      assertThat(values(connect().read(ORDERS, EARLIEST, session(token))))
+          .containsExactly("committed", "plain");
       producer.abortTransaction();
     }
   }
@@ -192,6 +199,23 @@ class ReadCommittedTest {
       producer.commitTransaction();
       assertThat(values(client.read(ORDERS, EARLIEST, session(token))))
           .containsExactly("first", "second");
+    }
+  }
+
+  @Test
+  void byDefaultAViewOmitsAbortedValuesAndMissesNoWriteBehindAnOpenTransaction() throws Exception {
+    var cities = connect().keyValue("cities");
+    try (var producer = transactionalProducer()) {
+      begin(producer, "cities", "Turin");
+      cities.put("kurt", "Vienna");
+      var impatient = connect("default.api.timeout.ms", "4000").keyValue("cities");
+      assertThatThrownBy(() -> impatient.get("kurt", linearizable()))
+          .hasMessageContaining("the open transaction at offset 0 of cities-0");
+
+      producer.abortTransaction();
+
+      assertThat(cities.get("kurt", linearizable()).value()).contains("Vienna");
+      assertThat(cities.get("ada", linearizable()).value()).isEmpty();
     }
   }
 

@@ -7,6 +7,7 @@ import static org.apache.kafka.clients.consumer.AcknowledgeType.RELEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import dev.tidemark.config.AuthorizerConfigs;
 import dev.tidemark.config.HeapBudget;
 import dev.tidemark.monitor.SnapshotField;
 import dev.tidemark.monitor.SnapshotQuery;
@@ -18,15 +19,20 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -262,6 +268,42 @@ class FailedRecordsTest extends ShareGroupFixture {
 
     a.until(() -> a.progress(1), progress -> progress.get(1) == 0);
     assertThat(cluster.read(1, "dlq.new")).containsExactly(job);
+  }
+
+  private void allowOnly(String topic) {
+    var acl =
+        new CreateAclsRequestData.AclCreation()
+            .setResourceType(ResourceType.TOPIC.code())
+            .setResourceName(topic)
+            .setResourcePatternType(PatternType.LITERAL.code())
+            .setPrincipal("User:ANONYMOUS")
+            .setHost("*")
+            .setOperation(AclOperation.ALL.code())
+            .setPermissionType(AclPermissionType.ALLOW.code());
+    cluster.callController(new CreateAclsRequestData().setCreations(List.of(acl)));
+    cluster.runForMs(200);
+  }
+
+  @Test
+  void aQueueWithMoreReadersThanTheTopicGetsNoLetter() throws IOException {
+    start(
+        1,
+        Map.of(
+            "authorizer.class.name", AuthorizerConfigs.STANDARD_AUTHORIZER,
+            "super.users", "User:ANONYMOUS",
+            "allow.everyone.if.no.acl.found", "true"));
+    cluster.create("dlq.t", List.of(1), ENABLE, "true");
+    configure("errors.deadletterqueue.topic.name", "dlq.t");
+    allowOnly("t");
+    produce(1);
+    ShareClient a = member("a");
+
+    failTimes(a, 7);
+    assertThat(stuck(1).get(0).problem()).contains("the ACLs let User:* read it, but not t");
+    assertThat(cluster.endOffset(1, "dlq.t")).isZero();
+
+    allowOnly("dlq.t");
+    work(a, 1, offset -> true, () -> cluster.endOffset(1, "dlq.t") == 1);
   }
 
   @Test

@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,6 +47,13 @@ class DifferentialIT {
           Map.entry("share.coordinator.state.topic.replication.factor", "1"),
           Map.entry("share.coordinator.state.topic.min.isr", "1"));
 
+  /** With these, share groups must behave and be described as in Kafka. */
+  private static final Map<String, String> KAFKAS_SHARE_GROUPS =
+      Map.of(
+          "tidemark.share.auto.offset.reset", "latest",
+          "tidemark.share.isolation.level", "read_uncommitted",
+          "tidemark.share.keep.failed.records", "false");
+
   @Test
   void everyResponseMatchesKafkasExceptForIntendedDifferences() throws Exception {
     List<Step> script = Script.load();
@@ -53,8 +61,10 @@ class DifferentialIT {
     Path kafkaFolder = Files.createDirectory(work.resolve("kafka"));
     Path ourFolder = Installation.get().newDirectory("differential-ours");
     List<Comparison.Mismatch> mismatches = new ArrayList<>();
+    Map<String, String> ours = new HashMap<>(SHARED);
+    ours.putAll(KAFKAS_SHARE_GROUPS);
     try (Peer kafka = KafkaUnderTest.start(kafkaFolder, SHARED);
-        Peer tidemark = TidemarkUnderTest.start(ourFolder, SHARED)) {
+        Peer tidemark = TidemarkUnderTest.start(ourFolder, ours)) {
       var expected = CompletableFuture.supplyAsync(() -> responses(kafka, script));
       var found = CompletableFuture.supplyAsync(() -> responses(tidemark, script));
       for (Step step : script) {

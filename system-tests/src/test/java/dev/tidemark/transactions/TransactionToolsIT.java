@@ -81,7 +81,7 @@ class TransactionToolsIT {
       producer.commitTransaction();
       startTransaction(producer, "reads", "open");
 
-      assertThat(read("reads", "").findValuesAsText("value"))
+      assertThat(read("reads", "isolation=read_uncommitted").findValuesAsText("value"))
           .containsExactly("aborted", "committed", "open");
       JsonNode committed = read("reads", "isolation=read_committed&consistency=linearizable");
       assertThat(committed.findValuesAsText("value")).containsExactly("committed");

@@ -49,8 +49,9 @@ public final class ShareGroup {
   }
 
   /**
-   * Ends all of the group's locks as if they had timed out. Each record is delivered again, unless
-   * it has reached the delivery limit. Its holder can no longer acknowledge it.
+   * Ends all of the group's locks as if they had timed out. Each record is delivered again, but at
+   * its delivery limit only after a pause, or it becomes a dead letter. Its holder can no longer
+   * acknowledge it.
    */
   public void expireLocks() {
     cluster.run(() -> {

@@ -25,13 +25,14 @@ public final class TidemarkClients {
   }
 
   /**
-   * A mutable consumer config: the cluster's address, the group, {@code auto.offset.reset=earliest}
-   * and String deserializers.
+   * A mutable consumer config: the cluster's address, the group, {@code
+   * auto.offset.reset=earliest}, {@code isolation.level=read_committed} and String deserializers.
    */
   public static Map<String, Object> consumerProps(TidemarkCluster cluster, String groupId) {
     Map<String, Object> config = cluster.clientProps();
     config.put("group.id", groupId);
     config.put("auto.offset.reset", "earliest");
+    config.put("isolation.level", "read_committed");
     config.put("key.deserializer", StringDeserializer.class.getName());
     config.put("value.deserializer", StringDeserializer.class.getName());
     return config;

@@ -10,7 +10,9 @@ import dev.tidemark.client.Token;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongFunction;
@@ -85,7 +87,8 @@ final class ConsistentRead {
     }
   }
 
-  void run(TidemarkClient client, String topic, long maxRecords, Sink sink)
+  /** Returns where the read has ended in each partition that {@code maxRecords} has not cut. */
+  Map<TopicPartition, Long> run(TidemarkClient client, String topic, long maxRecords, Sink sink)
       throws CommandException, IOException {
     int partitions = client.partitionCount(topic);
     for (Token token : tokens) {
@@ -95,11 +98,22 @@ final class ConsistentRead {
                 .formatted(token.partition(), topic));
       }
     }
+    Map<TopicPartition, Long> positions = new HashMap<>();
     long remaining = maxRecords;
     for (int partition = 0; partition < partitions && remaining > 0; partition++) {
       TopicPartition one = new TopicPartition(topic, partition);
-      remaining -= read(one, offset -> client.read(one, offset, consistency(one)), remaining, sink);
+      LongFunction<ReadResult> pages =
+          offset -> {
+            ReadResult page = client.read(one, offset, consistency(one));
+            positions.put(one, page.nextOffset());
+            return page;
+          };
+      remaining -= read(one, pages, remaining, sink);
+      if (remaining == 0) {
+        positions.remove(one);
+      }
     }
+    return positions;
   }
 
   /** Prints one partition, and returns the number of records. */

@@ -6,7 +6,6 @@ import dev.tidemark.cli.common.BootstrapOptions;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.ExitCodes;
 import dev.tidemark.cli.common.FailureText;
-import dev.tidemark.cli.common.OutputOptions;
 import dev.tidemark.cli.common.StandardOutput;
 import dev.tidemark.cli.common.WaitNotice;
 import dev.tidemark.client.TidemarkClient;
@@ -17,10 +16,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -101,7 +102,7 @@ public final class ConsumeCommand implements Callable<Integer> {
       names = "--isolation-level",
       paramLabel = "LEVEL",
       description =
-          "read_uncommitted (default), or read_committed to omit open and aborted transactions.")
+          "read_committed (default), or read_uncommitted to include open and aborted transactions.")
   @Nullable IsolationLevel isolation;
 
   @Option(
@@ -130,9 +131,14 @@ public final class ConsumeCommand implements Callable<Integer> {
     try (KafkaConsumer<byte[], byte[]> consumer =
         new KafkaConsumer<>(configs, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
       closeOnExit(consumer::wakeup, closed);
-      try (WaitNotice notice = WaitNotice.start(bootstrap.calls())) {
-        subscribeOrAssign(consumer);
-        printAll(consumer, new BufferedOutputStream(System.out), notice);
+      try (WaitNotice notice = WaitNotice.start(bootstrap.calls());
+          TransactionNotice transactions = new TransactionNotice(bootstrap.clientProperties())) {
+        subscribeOrAssign(consumer, transactions);
+        if (printAll(consumer, new BufferedOutputStream(System.out), notice) < maxMessages) {
+          transactions.warnOfOmitted(
+              exitAtEnd,
+              one -> consumer.assignment().contains(one) ? consumer.position(one) : Long.MAX_VALUE);
+        }
       }
     } catch (WakeupException e) {
       return ExitCodes.OK; // Ctrl-C or SIGTERM; the process exits with the signal's code
@@ -170,8 +176,9 @@ public final class ConsumeCommand implements Callable<Integer> {
       throw CommandException.usage(
           "all members of a share group have one isolation level; set the group config share.isolation.level");
     }
+    List<TopicPartition> partitions;
     try (Admin admin = Admin.create(bootstrap.clientProperties())) {
-      List<TopicPartition> _ =
+      partitions =
           Topics.partitions(admin, topic, List.of()); // a share consumer would wait for the topic
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -180,10 +187,13 @@ public final class ConsumeCommand implements Callable<Integer> {
     ShareGroupRead read = new ShareGroupRead(topic, lines, maxMessages, timeoutMs);
     CountDownLatch closed = new CountDownLatch(1);
     try (var consumer = read.newConsumer(name, clientConfigs());
-        WaitNotice notice = WaitNotice.start(bootstrap.calls())) {
+        WaitNotice notice = WaitNotice.start(bootstrap.calls());
+        TransactionNotice transactions = new TransactionNotice(bootstrap.clientProperties())) {
       closeOnExit(consumer::wakeup, closed);
+      transactions.watchFor(name, partitions);
       if (read.printAll(consumer, notice)) {
         requireLeaders();
+        transactions.warnOfOmitted(false, one -> 0);
       }
     } catch (WakeupException e) {
       return ExitCodes.OK; // Ctrl-C
@@ -223,17 +233,26 @@ public final class ConsumeCommand implements Callable<Integer> {
     }
     WaitNotice notice = WaitNotice.start(bootstrap.calls());
     try (notice;
-        TidemarkClient client = TidemarkClient.connect(Utils.propsToMap(configs))) {
+        TidemarkClient client = TidemarkClient.connect(Utils.propsToMap(configs));
+        TransactionNotice transactions = new TransactionNotice(bootstrap.clientProperties())) {
+      if (readsCommitted()) {
+        transactions.watch(
+            IntStream.range(0, client.partitionCount(topic))
+                .mapToObj(index -> new TopicPartition(topic, index))
+                .toList());
+      }
       OutputStream out = new BufferedOutputStream(System.out);
-      consistent.run(
-          client,
-          topic,
-          maxMessages,
-          record -> {
-            notice.close();
-            lines.print(record, out);
-            StandardOutput.flush(out);
-          });
+      Map<TopicPartition, Long> positions =
+          consistent.run(
+              client,
+              topic,
+              maxMessages,
+              record -> {
+                notice.close();
+                lines.print(record, out);
+                StandardOutput.flush(out);
+              });
+      transactions.warnOfOmitted(true, one -> positions.getOrDefault(one, Long.MAX_VALUE));
     } catch (IOException e) {
       return StandardOutput.exitCodeAfterFailure();
     }
@@ -248,6 +267,10 @@ public final class ConsumeCommand implements Callable<Integer> {
     return configs;
   }
 
+  private boolean readsCommitted() throws CommandException {
+    return !"read_uncommitted".equals(clientConfigs().getProperty("isolation.level", "").strip());
+  }
+
   private Properties consumerConfigs() throws CommandException {
     Properties configs = clientConfigs();
     String reset = start.fromBeginning || start.seeks() ? "earliest" : "latest";
@@ -256,6 +279,7 @@ public final class ConsumeCommand implements Callable<Integer> {
             && !configs.containsKey("group.id")
             && !configs.containsKey("auto.offset.reset");
     configs.putIfAbsent("auto.offset.reset", resetsItself ? "none" : reset);
+    configs.putIfAbsent("isolation.level", "read_committed");
     configs.putIfAbsent("default.api.timeout.ms", "30000");
     configs.putIfAbsent("allow.auto.create.topics", "false");
     if (group == null) {
@@ -305,7 +329,9 @@ public final class ConsumeCommand implements Callable<Integer> {
                 "leave"));
   }
 
-  private void subscribeOrAssign(KafkaConsumer<byte[], byte[]> consumer) throws CommandException {
+  private void subscribeOrAssign(
+      KafkaConsumer<byte[], byte[]> consumer, TransactionNotice transactions)
+      throws CommandException {
     List<TopicPartition> partitions = new ArrayList<>();
     for (PartitionInfo one : consumer.partitionsFor(topic)) {
       partitions.add(new TopicPartition(topic, one.partition()));
@@ -317,6 +343,12 @@ public final class ConsumeCommand implements Callable<Integer> {
     }
     if (partitions.isEmpty()) {
       throw Topics.unknown(topic);
+    }
+    if (partition != null) {
+      partitions = List.of(Topics.requirePartition(topic, partition, partitions.size()));
+    }
+    if (readsCommitted()) {
+      transactions.watch(partitions);
     }
     if (group != null) {
       consumer.subscribe(
@@ -334,29 +366,22 @@ public final class ConsumeCommand implements Callable<Integer> {
           });
       return;
     }
-    if (partition != null) {
-      partitions = List.of(Topics.requirePartition(topic, partition, partitions.size()));
-    }
-    start.assign(consumer, partitions, resetsItself);
+    start.assign(consumer, partitions, resetsItself, transactions);
   }
 
-  private void printAll(KafkaConsumer<byte[], byte[]> consumer, OutputStream out, WaitNotice notice)
+  /** Returns how many records it has printed. */
+  private long printAll(KafkaConsumer<byte[], byte[]> consumer, OutputStream out, WaitNotice notice)
       throws IOException, CommandException {
     EndOffsets ends = exitAtEnd ? EndOffsets.ofAssignment(consumer) : null;
     SkippedOffsets skipped = new SkippedOffsets(consumer);
     long printed = 0;
     IdleTimeout idle = new IdleTimeout(timeoutMs);
-    AbortedRecordsWarning aborted =
-        new AbortedRecordsWarning(
-            lines.format == OutputOptions.Format.JSON
-                && !clientConfigs().containsKey("isolation.level"));
     while (printed < maxMessages && (ends == null || !ends.areReached())) {
       if (ends != null) {
         ends.requireProgress();
       }
       ConsumerRecords<byte[], byte[]> records = skipped.poll(POLL);
       printed += print(consumer, records, ends, maxMessages - printed, out);
-      aborted.check(records);
       if (!records.isEmpty()) {
         notice.close();
         idle.onProgress();
@@ -376,6 +401,7 @@ public final class ConsumeCommand implements Callable<Integer> {
     if (exitAtEnd && resetsItself && !start.fromBeginning && !start.seeks()) {
       System.err.println("The read started at the end; add --from-beginning or --last N.");
     }
+    return printed;
   }
 
   /** Returns how many records it has printed, and rewinds to the others. */

@@ -74,11 +74,14 @@ final class StartOptions {
    * @param needsPosition whether the consumer has no reset policy to find its own start
    */
   void assign(
-      Consumer<byte[], byte[]> consumer, List<TopicPartition> partitions, boolean needsPosition)
+      Consumer<byte[], byte[]> consumer,
+      List<TopicPartition> partitions,
+      boolean needsPosition,
+      TransactionNotice transactions)
       throws CommandException {
     Map<TopicPartition, Long> starts = new HashMap<>();
     if (offset != null) {
-      starts.put(partitions.get(0), requireInRange(consumer, partitions, offset));
+      starts.put(partitions.get(0), requireInRange(consumer, partitions, offset, transactions));
     } else if (last != null) {
       starts.putAll(LastRecords.startOffsets(consumer, partitions, last.intValue()));
     } else if (fromTime != null) {
@@ -95,7 +98,10 @@ final class StartOptions {
 
   /** The consumer would silently reset an offset that is out of range. */
   private static long requireInRange(
-      Consumer<byte[], byte[]> consumer, List<TopicPartition> partitions, long offset)
+      Consumer<byte[], byte[]> consumer,
+      List<TopicPartition> partitions,
+      long offset,
+      TransactionNotice transactions)
       throws CommandException {
     TopicPartition one = partitions.get(0);
     if (partitions.size() > 1) {
@@ -105,6 +111,10 @@ final class StartOptions {
     }
     long start = consumer.beginningOffsets(partitions).getOrDefault(one, 0L);
     long end = consumer.endOffsets(partitions).getOrDefault(one, 0L);
+    TransactionNotice.Open open = offset > end ? transactions.openIn(one) : null;
+    if (open != null) {
+      end = open.highWatermark();
+    }
     if (offset < start || offset > end) {
       throw CommandException.failed(
           "--offset %d is out of range for %s; give one from %d to %d"

@@ -68,6 +68,7 @@ final class CursorStep {
   private final String topic;
   private final String search;
   private final boolean isBackward;
+  private final boolean showsAborted;
   private final int maxRecords;
   private final RecordMerge merge;
   private final Map<Integer, Failure> failures = new TreeMap<>();
@@ -83,6 +84,7 @@ final class CursorStep {
     this.topic = in.parameters().topic();
     this.search = ShownRecord.searchable(in.parameters().text("search", ""));
     this.isBackward = in.parameters().choice("direction", "older", "newer").equals("older");
+    this.showsAborted = in.showsAborted();
     this.maxRecords = in.parameters().number("max-records", 1, MAX_RECORDS, DEFAULT_RECORDS);
     this.merge = new RecordMerge(maxRecords, isBackward);
   }
@@ -221,7 +223,7 @@ final class CursorStep {
   /** Returns false once the partition can add nothing more to this step. */
   private boolean offer(int partition, List<ShownRecord> records) {
     for (ShownRecord record : records) {
-      if (record.matches(search)) {
+      if ((showsAborted || !record.isAborted()) && record.matches(search)) {
         record.shorten();
         if (!merge.offer(partition, record)) {
           return false;

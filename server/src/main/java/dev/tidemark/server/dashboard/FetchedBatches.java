@@ -71,7 +71,7 @@ record FetchedBatches(ByteBuffer bytes, List<Batch> batches, long nextOffset) {
     return of(data, false);
   }
 
-  static FetchResponseData.PartitionData fetch(
+  private static FetchResponseData.PartitionData fetch(
       Peer leader, TopicPartition partition, long offset, int maxBytes, IsolationLevel isolation)
       throws IOException {
     var position =
@@ -109,7 +109,7 @@ record FetchedBatches(ByteBuffer bytes, List<Batch> batches, long nextOffset) {
     return data;
   }
 
-  static ByteBuffer bytesOf(FetchResponseData.PartitionData data) {
+  private static ByteBuffer bytesOf(FetchResponseData.PartitionData data) {
     return Objects.requireNonNullElse(FetchedPartitionData.recordsOf(data), ByteBuffer.allocate(0));
   }
 

@@ -68,6 +68,10 @@ record PageRoutes(
       return parameters.number(name, 0, Integer.MAX_VALUE, 0);
     }
 
+    boolean showsAborted() {
+      return parameters.choice("aborted", "hide", "show").equals("show");
+    }
+
     int maxRecords() {
       return parameters.number("max-records", 1, MAX_RECORDS, DEFAULT_RECORDS);
     }
@@ -166,6 +170,7 @@ record PageRoutes(
             "timestamp",
             "direction",
             "search",
+            "aborted",
             "max-records"),
         Route.get(
             API + "records",
@@ -176,6 +181,7 @@ record PageRoutes(
             "partition",
             "offset",
             "timestamp",
+            "aborted",
             "max-records"));
   }
 
@@ -196,7 +202,8 @@ record PageRoutes(
   }
 
   private static HttpReply records(Request in) {
-    return new RecordsPage(in.layout(), in.calls()).read(in.parameters(), in.maxRecords());
+    return new RecordsPage(in.layout(), in.calls())
+        .read(in.parameters(), in.maxRecords(), in.showsAborted());
   }
 
   private static HttpReply lostRecords(Request in) {

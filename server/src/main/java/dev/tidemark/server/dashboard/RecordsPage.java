@@ -7,7 +7,6 @@ import dev.tidemark.server.records.FetchedRecords;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
@@ -21,7 +20,7 @@ record RecordsPage(ClusterLayout layout, BrokerCalls calls) {
   /**
    * Starts at {@code offset} or {@code timestamp}, moved into the log; without them, near its end.
    */
-  HttpReply read(Parameters parameters, int maxRecords) {
+  HttpReply read(Parameters parameters, int maxRecords, boolean showsAborted) {
     TopicPartition partition = parameters.partition();
     return calls.require(
         layout.requireLeader(partition),
@@ -38,7 +37,9 @@ record RecordsPage(ClusterLayout layout, BrokerCalls calls) {
           }
           long offset = Math.max(start, Math.min(end, wanted));
           ByteBuffer batches =
-              offset == end ? ByteBuffer.allocate(0) : fetch(leader, partition, offset);
+              offset == end
+                  ? ByteBuffer.allocate(0)
+                  : fetch(leader, partition, offset, showsAborted);
           return HttpReply.json(
               HttpResponseStatus.OK,
               json -> {
@@ -52,10 +53,13 @@ record RecordsPage(ClusterLayout layout, BrokerCalls calls) {
         });
   }
 
-  private static ByteBuffer fetch(Peer leader, TopicPartition partition, long offset)
-      throws IOException {
-    return FetchedBatches.bytesOf(
-        FetchedBatches.fetch(
-            leader, partition, offset, FETCH_BYTES, IsolationLevel.READ_UNCOMMITTED));
+  private static ByteBuffer fetch(
+      Peer leader, TopicPartition partition, long offset, boolean showsAborted) throws IOException {
+    FetchedBatches fetched = FetchedBatches.from(leader, partition, offset, FETCH_BYTES);
+    ByteBuffer shown = ByteBuffer.allocate(fetched.bytes().remaining());
+    fetched.batches().stream()
+        .filter(one -> showsAborted || one.visibility() != FetchedBatches.Visibility.ABORTED)
+        .forEach(one -> shown.put(one.bytes().duplicate()));
+    return shown.flip();
   }
 }

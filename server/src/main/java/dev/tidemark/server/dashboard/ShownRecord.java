@@ -32,6 +32,10 @@ record ShownRecord(ObjectNode json) {
     return json.path("offset").asLong();
   }
 
+  boolean isAborted() {
+    return json.path("transaction").asText().equals(FetchedBatches.Visibility.ABORTED.name());
+  }
+
   long timestampMs() {
     return json.path("timestamp").asLong();
   }

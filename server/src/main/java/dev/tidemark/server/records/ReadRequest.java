@@ -1,5 +1,7 @@
 package dev.tidemark.server.records;
 
+import dev.tidemark.config.BrokerConfig;
+import dev.tidemark.config.SupportedConfigs;
 import dev.tidemark.freshness.ContractRead;
 import dev.tidemark.freshness.Position;
 import dev.tidemark.freshness.RecordResult.TokenRejected;
@@ -33,9 +35,13 @@ record ReadRequest(
     SCHEMA
   }
 
-  static ReadRequest parse(Parameters parameters) {
+  static ReadRequest parse(Parameters parameters, BrokerConfig config) {
     TopicPartition partition = parameters.partition();
-    String level = level(parameters);
+    String level = level(parameters, config.get(SupportedConfigs.TIDEMARK_HTTP_READ_CONSISTENCY));
+    String isolation =
+        parameters.has("isolation")
+            ? parameters.choice("isolation", "read_committed", "read_uncommitted")
+            : config.get(SupportedConfigs.TIDEMARK_HTTP_READ_ISOLATION);
     long maxStalenessMs =
         switch (level) {
           case "bounded" -> parameters.number("max-staleness-ms", 0, Integer.MAX_VALUE);
@@ -59,9 +65,7 @@ record ReadRequest(
                 ? Tokens.parse(parameters.text("token"))
                 : null,
             parameters.choice("confirm", "lease", "round").equals("round"),
-            parameters
-                .choice("isolation", "read_uncommitted", "read_committed")
-                .equals("read_committed"),
+            isolation.equals("read_committed"),
             RecordRoutes.timeoutMs(parameters));
     return new ReadRequest(
         read,
@@ -123,11 +127,11 @@ record ReadRequest(
    * Returns the consistency level. If none is given, a staleness bound or a token implies it. A
    * parameter that the level would ignore is an error.
    */
-  private static String level(Parameters parameters) {
+  private static String level(Parameters parameters, String byDefault) {
     String implied =
         parameters.has("max-staleness-ms")
             ? "bounded"
-            : parameters.has("token") ? "session" : "eventual";
+            : parameters.has("token") ? "session" : byDefault;
     String level =
         parameters.has("consistency")
             ? parameters.choice("consistency", "eventual", "bounded", "session", "linearizable")

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param next the read that continues after it
  */
-record RecordPage(HttpReply reply, boolean isEmpty, ReadRequest next) {
+record RecordPage(
+    HttpReply reply, boolean isEmpty, ReadRequest next, long lastStableOffset, long highWatermark) {
   static RecordPage of(
       ReadRequest request, Served served, int brokerId, @Nullable SchemaDecoding decoding) {
     request.requireSameTopic(served.position());
@@ -32,6 +33,10 @@ record RecordPage(HttpReply reply, boolean isEmpty, ReadRequest next) {
             });
     RecordsJson written = records[0];
     return new RecordPage(
-        reply, written.count() == 0, request.from(written.nextOffset(), written.position()));
+        reply,
+        written.count() == 0,
+        request.from(written.nextOffset(), written.position()),
+        served.stable().lastStableOffset(),
+        served.highWatermark());
   }
 }

@@ -128,10 +128,15 @@ public final class RecordRoutes {
   }
 
   private CompletableFuture<HttpReply> read(HttpCall call, Parameters parameters) {
-    ReadRequest request = ReadRequest.parse(parameters);
+    ReadRequest request = ReadRequest.parse(parameters, local.config());
     int waitMs = parameters.number("wait-ms", 0, MAX_WAIT_MS, 0);
     if (waitMs > 0) {
       admitWaiting(call);
+    } else if (!parameters.has("isolation") && TransactionWait.appliesTo(request.read())) {
+      return new TransactionWait(
+              call, ms -> new RecordPoll(local, worker, schemas, call, ms), request)
+          .read()
+          .thenApply(RecordPage::reply);
     }
     return new RecordPoll(local, worker, schemas, call, waitMs)
         .start(request)
@@ -139,7 +144,7 @@ public final class RecordRoutes {
   }
 
   private CompletableFuture<HttpReply> stream(HttpCall call, Parameters parameters) {
-    ReadRequest request = ReadRequest.parse(parameters);
+    ReadRequest request = ReadRequest.parse(parameters, local.config());
     int durationMs = parameters.number("duration-ms", 1, MAX_STREAM_MS, MAX_STREAM_MS);
     admitWaiting(call);
     return new EventStream(

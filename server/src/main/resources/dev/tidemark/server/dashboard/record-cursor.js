@@ -64,7 +64,7 @@ export class Cursor {
   topicId = "";
   partitionCount = 0;
 
-  /** @param {string} topic @param {Record<string, string>} query its partition, offset, timestamp and search */
+  /** @param {string} topic @param {Record<string, string>} query its partition, offset, timestamp, search and aborted */
   constructor(topic, query) {
     this.topic = topic;
     this.query = query;

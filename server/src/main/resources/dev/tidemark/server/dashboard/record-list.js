@@ -155,7 +155,7 @@ function section(title, record, field, search, topic) {
 /** Saves the whole record, in the JSON of the HTTP API. @param {string} topic @param {number} partition @param {number} offset */
 async function download(topic, partition, offset) {
   /** @type {RecordPage} */
-  const { records } = await request("api/records", { topic, partition, offset, "max-records": 1 });
+  const { records } = await request("api/records", { topic, partition, offset, aborted: "show", "max-records": 1 });
   if (records[0]?.offset !== offset) throw new Error("Retention or compaction has removed this record.");
   const href = URL.createObjectURL(new Blob([JSON.stringify(records[0], null, 2)], { type: "application/json" }));
   set(h("a"), { href, download: `${topic}-${partition}-${offset}.json` }).click();

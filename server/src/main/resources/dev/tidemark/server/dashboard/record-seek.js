@@ -6,8 +6,9 @@ import { input, labeled, select } from "./widgets.js";
 
 /** What a cursor is over, and where it starts. */
 export function cursorQuery() {
-  const { partition, offset, timestamp, search, tail } = currentRoute().query;
-  const query = { partition: partition === "all" ? "" : partition, search, ...(tail ? {} : { offset, timestamp }) };
+  const { partition, offset, timestamp, search, tail, aborted } = currentRoute().query;
+  const start = tail ? {} : { offset, timestamp };
+  const query = { partition: partition === "all" ? "" : partition, search, aborted, ...start };
   return /** @type {Record<string, string>} */ (Object.fromEntries(Object.entries(query).filter(([, value]) => value)));
 }
 
@@ -18,11 +19,12 @@ export class SeekForm {
   offset = input({ type: "number", min: 0, required: "" });
   // A native date field would show 12-hour times in some locales, and accept no time pasted from a log.
   time = input({ placeholder: "YYYY-MM-DD hh:mm:ss", required: "" });
+  aborted = select({ hide: "Hide", show: "Show" });
   #shownQuery = "";
 
   /** @param {() => void} onSubmit runs before the address changes, and also if it stays the same */
   constructor(onSubmit) {
-    const { search, partition, start, offset, time } = this;
+    const { search, partition, start, offset, time, aborted } = this;
     this.element = /** @type {HTMLFormElement} */ (
       h(
         "form.finder",
@@ -31,6 +33,7 @@ export class SeekForm {
         labeled("Start at", start),
         labeled("From offset", offset),
         labeled("From time", time),
+        labeled("Aborted records", aborted),
         h("button", "Read"),
       )
     );
@@ -38,6 +41,7 @@ export class SeekForm {
       this.#showFields();
       if (offset.disabled && time.disabled) this.element.requestSubmit();
     };
+    aborted.onchange = () => this.element.requestSubmit();
     time.oninput = () =>
       time.setCustomValidity(
         parseTime(time.value) >= 0 ? "" : "Use local time, as in 2030-12-31 23:59, or add Z for UTC.",
@@ -50,6 +54,7 @@ export class SeekForm {
         partition: partition.value,
         offset: start.value === "oldest" ? 0 : offset.disabled ? "" : offset.value,
         timestamp: time.disabled ? "" : parseTime(time.value),
+        aborted: aborted.value === "show" ? "show" : "",
         ...(start.value === "newest" ? {} : { tail: "" }),
       });
     };
@@ -61,10 +66,11 @@ export class SeekForm {
     const query = cursorQuery();
     if (this.#shownQuery === JSON.stringify(query)) return;
     this.#shownQuery = JSON.stringify(query);
-    const { partition = "", offset = "", timestamp, search = "" } = query;
+    const { partition = "", offset = "", timestamp, search = "", aborted = "hide" } = query;
     this.search.value = search;
     this.partition.value = partition;
     this.start.value = offset === "0" ? "oldest" : offset ? "offset" : timestamp ? "time" : "newest";
+    this.aborted.value = aborted;
     this.offset.value = offset;
     this.time.value = timestamp ? localIso(Number(timestamp)).replace("T", " ") : "";
     this.time.setCustomValidity("");

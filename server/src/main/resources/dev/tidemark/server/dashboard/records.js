@@ -200,7 +200,9 @@ class RecordBrowser {
     if (cursor.offsetsLeft(cursor.onward)) return cursor.query.search ? "No match so far." : "No record so far.";
     if (cursor.query.search) return "No record matches.";
     if (cursor.offsetsLeft("older")) return "No records from here on.";
-    return `This ${cursor.query.partition ? "partition" : "topic"} has no records.`;
+    const mayHide = !cursor.query.aborted && cursor.sum((range) => range.highWatermark - range.logStartOffset) > 0;
+    const where = cursor.query.partition ? "partition" : "topic";
+    return `This ${where} has no records${mayHide ? ", or only aborted ones" : ""}.`;
   }
 
   failureNotices() {

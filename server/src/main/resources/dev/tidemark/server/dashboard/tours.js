@@ -21,7 +21,7 @@ export const TOURS = [
           await stage.do("hold", 3);
           stage.write(2, "all", "safe").catch((error) => stage.note(error.message));
           await stage.expect(2, { hw: 0, leo: 1 });
-          await stage.read(2, "offset=0", "[]");
+          await stage.read(2, "consistency=eventual&offset=0", "[]");
         },
         text: "The leader has the record (LEO 1), but the HW is 0. A consumer sees nothing, and the producer waits, here for up to a minute.",
       },
@@ -47,7 +47,7 @@ export const TOURS = [
         action: 'Produce "at-risk" with acks=1',
         async run(stage) {
           await stage.write(2, "1", "at-risk");
-          await stage.read(2, "offset=0", "[safe]");
+          await stage.read(2, "consistency=eventual&offset=0", "[safe]");
         },
         text: "It was acknowledged at once. But only the leader has it, and consumers cannot see it.",
       },
@@ -56,7 +56,7 @@ export const TOURS = [
         async run(stage) {
           await stage.do("kill", 2);
           await stage.expectIsr(3);
-          await stage.read(3, "offset=0", "[safe]");
+          await stage.read(3, "consistency=eventual&offset=0", "[safe]");
         },
         text: "Broker 3 leads. The committed record survived; the acknowledged acks=1 record did not.",
       },
@@ -112,7 +112,7 @@ export const TOURS = [
         async run(stage) {
           await stage.do("restart", 2);
           await stage.expect(2, { hw: 5, leo: 5 });
-          await stage.read(2, "offset=0", "[a, b, c, d, x]");
+          await stage.read(2, "consistency=eventual&offset=0", "[a, b, c, d, x]");
         },
         text: "Broker 2 learned that epoch 0 ended at offset 4, truncated e and fetched x. Both logs had five records, so only epochs could tell them apart.",
       },
@@ -234,14 +234,14 @@ export const TOURS = [
       {
         action: "Read from offset 0",
         async run(stage) {
-          await stage.read(2, "offset=0&max-bytes=500", "[900 bytes]");
+          await stage.read(2, "consistency=eventual&offset=0&max-bytes=500", "[900 bytes]");
         },
         text: "The first batch comes whole, although it is too large. Otherwise the reader could never get past it.",
       },
       {
         action: "Read from offset 1",
         async run(stage) {
-          await stage.read(2, "offset=1&max-bytes=500", "[300 bytes]");
+          await stage.read(2, "consistency=eventual&offset=1&max-bytes=500", "[300 bytes]");
         },
         text: "One batch fits. A second would make 600 bytes, and batches are never cut.",
       },

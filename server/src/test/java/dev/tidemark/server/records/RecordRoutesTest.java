@@ -259,7 +259,7 @@ class RecordRoutesTest extends HttpCluster {
     "consistency=session,is missing",
     "consistency=bounded,is missing",
     "consistency=eventual&max-staleness-ms=5,does not apply",
-    "confirm=round,does not apply",
+    "consistency=eventual&confirm=round,does not apply",
     "token=,Invalid token",
     "offset=-1,an integer",
     "offset=1&offset=2,repeated",
