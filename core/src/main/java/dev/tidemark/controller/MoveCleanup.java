@@ -6,8 +6,8 @@ import dev.tidemark.controller.election.ElectionContext;
 import dev.tidemark.controller.loop.DecisionLoop;
 import dev.tidemark.env.Reply;
 import dev.tidemark.env.Timers;
+import dev.tidemark.metadata.HiddenConfigs;
 import dev.tidemark.metadata.MoveKeys;
-import dev.tidemark.metadata.TierMarks;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -47,7 +47,7 @@ final class MoveCleanup {
   }
 
   void onCommitted(MetadataDelta delta) {
-    if (TierMarks.changesOtherConfigs(delta) || delta.clusterDelta() != null) {
+    if (HiddenConfigs.changesOtherConfigs(delta) || delta.clusterDelta() != null) {
       schedule();
     }
   }

@@ -4,10 +4,10 @@ import dev.tidemark.env.Shard;
 import dev.tidemark.freshness.ReadGates;
 import dev.tidemark.freshness.SourcePoints;
 import dev.tidemark.membership.ControllerChannel;
+import dev.tidemark.metadata.HiddenConfigs;
 import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
-import dev.tidemark.metadata.TierMarks;
 import dev.tidemark.replica.HostedReplica;
 import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.replica.fetch.ReplicaFetcherConfig;
@@ -84,7 +84,7 @@ public final class Mirrors implements SourcePoints, MetadataListener {
 
   @Override
   public void onMetadataUpdate(MetadataDelta delta, MetadataImage image) {
-    if (sources.isEmpty() || !TierMarks.changesOtherConfigs(delta)) {
+    if (sources.isEmpty() || !HiddenConfigs.changesOtherConfigs(delta)) {
       return;
     }
     Map<String, LinkConfig> links = LinkConfig.all(image);

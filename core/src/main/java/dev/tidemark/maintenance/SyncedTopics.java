@@ -2,9 +2,9 @@ package dev.tidemark.maintenance;
 
 import dev.tidemark.env.Timers;
 import dev.tidemark.log.PartitionLog;
+import dev.tidemark.metadata.HiddenConfigs;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
-import dev.tidemark.metadata.TierMarks;
 import dev.tidemark.partition.Partitions;
 import dev.tidemark.partition.hosting.HostedLogs;
 import java.util.ArrayList;
@@ -67,7 +67,7 @@ public final class SyncedTopics implements MetadataListener {
   public void onMetadataUpdate(MetadataDelta delta, MetadataImage image) {
     boolean hasNewTopics =
         delta.topicsDelta() != null && !delta.topicsDelta().createdTopicIds().isEmpty();
-    if (hasNewTopics || TierMarks.changesOtherConfigs(delta) || delta.clusterDelta() != null) {
+    if (hasNewTopics || HiddenConfigs.changesOtherConfigs(delta) || delta.clusterDelta() != null) {
       refresh();
     }
   }

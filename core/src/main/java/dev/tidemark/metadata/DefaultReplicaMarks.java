@@ -6,10 +6,7 @@ import java.util.Objects;
 import java.util.OptionalInt;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigDef;
-import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.image.ConfigurationImage;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
@@ -20,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * Which topics gain replicas as the cluster grows. A mark is {@link #DEFAULT}, or the replication
  * factor that was chosen for a topic while there were too few brokers for it.
  *
- * <p>Like {@link TierMarks}, the marks are config records of a resource type that no API reads or
- * writes. As topic configs, clients would copy them to other topics, or delete them as drift. So
- * two keys report a mark, and another one changes it. See decision 0071.
+ * <p>The marks are {@link HiddenConfigs}. As topic configs, clients would copy them to other
+ * topics, or delete them as drift. So two keys report a mark, and another one changes it. See
+ * decision 0071.
  */
 public final class DefaultReplicaMarks {
   /** Stands for the absence of a mark. */
@@ -53,8 +50,7 @@ public final class DefaultReplicaMarks {
   public static final ConfigDef.ConfigKey TARGET_KEY =
       key(TARGET, ConfigDef.Type.INT, "The replication factor to which the topic grows by itself.");
 
-  private static final ConfigResource RESOURCE =
-      new ConfigResource(ConfigResource.Type.UNKNOWN, "default replicas");
+  private static final HiddenConfigs MARKS = new HiddenConfigs("default replicas");
 
   private DefaultReplicaMarks() {}
 
@@ -96,14 +92,14 @@ public final class DefaultReplicaMarks {
     if (!ClusterFeatures.hasCurrentFormat(image)) {
       return List.of();
     }
-    return marks(image).keySet().stream()
+    return MARKS.valuesIn(image).keySet().stream()
         .map(id -> image.topics().getTopic(Uuid.fromString(id)))
         .filter(Objects::nonNull)
         .toList();
   }
 
   public static boolean areChangedBy(MetadataDelta delta) {
-    return delta.configsDelta() != null && delta.configsDelta().changes().containsKey(RESOURCE);
+    return MARKS.areChangedBy(delta);
   }
 
   /**
@@ -115,13 +111,7 @@ public final class DefaultReplicaMarks {
         || (mark != NONE && !ClusterFeatures.hasCurrentFormat(image))) {
       return List.of();
     }
-    ConfigRecord record =
-        new ConfigRecord()
-            .setResourceType(RESOURCE.type().id())
-            .setResourceName(RESOURCE.name())
-            .setName(topicId.toString())
-            .setValue(mark == NONE ? null : text(mark));
-    return List.of(new ApiMessageAndVersion(record, (short) 0));
+    return List.of(MARKS.set(topicId.toString(), mark == NONE ? null : text(mark)));
   }
 
   /**
@@ -148,7 +138,7 @@ public final class DefaultReplicaMarks {
   }
 
   private static int stored(MetadataImage image, Uuid topicId) {
-    return parse(marks(image).getOrDefault(topicId.toString(), "false"));
+    return parse(MARKS.valuesIn(image).getOrDefault(topicId.toString(), "false"));
   }
 
   private static int parse(String text) {
@@ -156,10 +146,5 @@ public final class DefaultReplicaMarks {
       return Integer.parseInt(text);
     }
     return Boolean.parseBoolean(text) ? DEFAULT : NONE;
-  }
-
-  private static Map<String, String> marks(MetadataImage image) {
-    ConfigurationImage marks = image.configs().resourceData().get(RESOURCE);
-    return marks == null ? Map.of() : marks.data();
   }
 }

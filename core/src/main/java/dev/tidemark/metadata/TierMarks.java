@@ -8,9 +8,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.metadata.ConfigRecord;
-import org.apache.kafka.image.ConfigurationImage;
-import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.jspecify.annotations.Nullable;
@@ -19,14 +16,12 @@ import org.jspecify.annotations.Nullable;
  * The state of tiered storage in the metadata: each partition's {@link TierMark}, and the token by
  * which the cluster owns its bucket.
  *
- * <p>They are config records of a resource type that no API reads or writes. So no client sees or
- * overwrites them, a new mark reconfigures no replica, and a deleted topic's marks stay until its
- * objects are gone.
+ * <p>They are {@link HiddenConfigs}. So a new mark reconfigures no replica, and a deleted topic's
+ * marks stay until its objects are gone.
  */
 public final class TierMarks {
-  private static final ConfigResource.Type TYPE = ConfigResource.Type.UNKNOWN;
   private static final String TOPIC_PREFIX = "tier ";
-  private static final ConfigResource BUCKET = new ConfigResource(TYPE, "bucket");
+  private static final HiddenConfigs BUCKET = new HiddenConfigs("bucket");
   private static final String TOKEN = "token";
   private static final String LAST_CLAIM = "claim";
   private static final String CLAIM_FAILURE = "claim.failure";
@@ -41,14 +36,15 @@ public final class TierMarks {
   private TierMarks() {}
 
   public static TierMark of(MetadataImage image, Uuid topicId, int partition) {
-    String text = valuesOf(image, resourceOf(topicId)).get(Integer.toString(partition));
+    String text = marksOf(topicId).valuesIn(image).get(Integer.toString(partition));
     return text == null ? TierMark.NONE : TierMark.parse(text);
   }
 
   /** A topic's marks by partition. */
   public static SortedMap<Integer, TierMark> of(MetadataImage image, Uuid topicId) {
     SortedMap<Integer, TierMark> marks = new TreeMap<>();
-    valuesOf(image, resourceOf(topicId))
+    marksOf(topicId)
+        .valuesIn(image)
         .forEach((key, text) -> marks.put(Integer.parseInt(key), TierMark.parse(text)));
     return marks;
   }
@@ -57,7 +53,7 @@ public final class TierMarks {
   public static SortedSet<Uuid> topics(MetadataImage image) {
     SortedSet<Uuid> ids = new TreeSet<>();
     for (ConfigResource resource : image.configs().resourceData().keySet()) {
-      if (isInternal(resource) && resource.name().startsWith(TOPIC_PREFIX)) {
+      if (HiddenConfigs.is(resource) && resource.name().startsWith(TOPIC_PREFIX)) {
         ids.add(Uuid.fromString(resource.name().substring(TOPIC_PREFIX.length())));
       }
     }
@@ -65,7 +61,7 @@ public final class TierMarks {
   }
 
   public static Owner owner(MetadataImage image) {
-    Map<String, String> values = valuesOf(image, BUCKET);
+    Map<String, String> values = BUCKET.valuesIn(image);
     return new Owner(
         values.getOrDefault(TOKEN, ""),
         values.getOrDefault(LAST_CLAIM, ""),
@@ -74,15 +70,14 @@ public final class TierMarks {
 
   /** The record that sets a mark, or removes it for null. */
   public static ApiMessageAndVersion record(Uuid topicId, int partition, @Nullable TierMark mark) {
-    return record(
-        resourceOf(topicId), Integer.toString(partition), mark == null ? null : mark.text());
+    return marksOf(topicId).set(Integer.toString(partition), mark == null ? null : mark.text());
   }
 
   public static List<ApiMessageAndVersion> records(Owner owner) {
     return List.of(
-        record(BUCKET, TOKEN, owner.token),
-        record(BUCKET, LAST_CLAIM, owner.lastClaim),
-        record(BUCKET, CLAIM_FAILURE, owner.claimFailure));
+        BUCKET.set(TOKEN, owner.token),
+        BUCKET.set(LAST_CLAIM, owner.lastClaim),
+        BUCKET.set(CLAIM_FAILURE, owner.claimFailure));
   }
 
   /**
@@ -105,38 +100,7 @@ public final class TierMarks {
             : "A restored node has started since the claim was made. Claim again.");
   }
 
-  /** Whether a record or resource is one of these, rather than a user's config. */
-  public static boolean isInternal(ConfigResource resource) {
-    return resource.type() == TYPE;
-  }
-
-  public static boolean isInternal(ConfigRecord record) {
-    return record.resourceType() == TYPE.id();
-  }
-
-  /** Whether the delta changes a user's config. Marks can change many times a second. */
-  public static boolean changesOtherConfigs(MetadataDelta delta) {
-    return delta.configsDelta() != null
-        && !delta.configsDelta().changes().keySet().stream().allMatch(TierMarks::isInternal);
-  }
-
-  private static ConfigResource resourceOf(Uuid topicId) {
-    return new ConfigResource(TYPE, TOPIC_PREFIX + topicId);
-  }
-
-  private static Map<String, String> valuesOf(MetadataImage image, ConfigResource resource) {
-    ConfigurationImage values = image.configs().resourceData().get(resource);
-    return values == null ? Map.of() : values.data();
-  }
-
-  private static ApiMessageAndVersion record(
-      ConfigResource resource, String key, @Nullable String value) {
-    ConfigRecord record =
-        new ConfigRecord()
-            .setResourceType(TYPE.id())
-            .setResourceName(resource.name())
-            .setName(key)
-            .setValue(value == null || value.isEmpty() ? null : value);
-    return new ApiMessageAndVersion(record, (short) 0);
+  private static HiddenConfigs marksOf(Uuid topicId) {
+    return new HiddenConfigs(TOPIC_PREFIX + topicId);
   }
 }

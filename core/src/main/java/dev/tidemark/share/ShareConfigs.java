@@ -2,10 +2,10 @@ package dev.tidemark.share;
 
 import dev.tidemark.metadata.ClusterFeatures;
 import dev.tidemark.metadata.GroupConfigs;
+import dev.tidemark.metadata.HiddenConfigs;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.ShareDefaults;
-import dev.tidemark.metadata.TierMarks;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
@@ -74,7 +74,7 @@ public final class ShareConfigs implements MetadataListener {
 
   @Override
   public void onMetadataUpdate(MetadataDelta delta, MetadataImage image) {
-    if (TierMarks.changesOtherConfigs(delta) || delta.featuresDelta() != null) {
+    if (HiddenConfigs.changesOtherConfigs(delta) || delta.featuresDelta() != null) {
       parsed.clear();
     }
   }

@@ -2,8 +2,8 @@ package dev.tidemark.transaction;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.tidemark.metadata.HiddenConfigs;
 import dev.tidemark.metadata.MetadataListener;
-import dev.tidemark.metadata.TierMarks;
 import dev.tidemark.replica.PartitionLeader;
 import java.util.List;
 import java.util.Map;
@@ -78,7 +78,7 @@ final class StatePartitions implements MetadataListener {
     if (delta.topicsDelta() != null) {
       followLeadership();
     }
-    if (TierMarks.changesOtherConfigs(delta)) {
+    if (HiddenConfigs.changesOtherConfigs(delta)) {
       all().forEach(StatePartition::abortOnMirrors);
     }
   }

@@ -154,7 +154,8 @@ public final class RegistrationDecision {
     // This is the first record of the batch, so its offset equals the broker epoch.
     draft.add(record, draft.version().registerBrokerRecordVersion());
     if (PrivateField.RESTORED.isIn(request)) {
-      RestoredProducerIds.coverAll(draft.image()).ifPresent(end -> draft.add(end, (short) 0));
+      RestoredProducerIds.coverAll(draft.image())
+          .ifPresent(end -> draft.add(end.message(), end.version()));
     }
     if (isLocal && !BrokerTransitions.electOn(draft, id)) {
       return Decision.first(draft.records(), later -> electRemaining(later, brokerEpoch));

@@ -2,7 +2,7 @@ package dev.tidemark.controller.loop;
 
 import dev.tidemark.metadata.BrokerKeys;
 import dev.tidemark.metadata.DynamicOnlyKeys;
-import dev.tidemark.metadata.TierMarks;
+import dev.tidemark.metadata.HiddenConfigs;
 import java.util.List;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.config.ConfigDef;
@@ -97,7 +97,7 @@ final class MetadataChangeLogger {
       LOG.info("Created topic {} with topic ID {}.", topic.name(), topic.topicId());
     } else if (record instanceof RemoveTopicRecord removed) {
       LOG.info("Removed topic with ID {}.", removed.topicId());
-    } else if (record instanceof ConfigRecord config && !TierMarks.isInternal(config)) {
+    } else if (record instanceof ConfigRecord config && !HiddenConfigs.is(config)) {
       log(config);
     } else if (record instanceof RegisterBrokerRecord broker) {
       LOG.info("Registered broker {} with epoch {}", broker.brokerId(), broker.brokerEpoch());

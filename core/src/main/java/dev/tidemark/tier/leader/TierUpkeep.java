@@ -10,6 +10,7 @@ import dev.tidemark.env.Shard;
 import dev.tidemark.env.Timers;
 import dev.tidemark.log.common.LogId;
 import dev.tidemark.membership.LedPartitionCalls;
+import dev.tidemark.metadata.HiddenConfigs;
 import dev.tidemark.metadata.MetadataListener;
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.metadata.TierMark;
@@ -133,7 +134,7 @@ public final class TierUpkeep implements Tiers.Upkeep, MetadataListener {
     boolean isNew = nextPass == null && isNeeded();
     if (isNew
         || !owner.equals(seenOwner)
-        || (TierMarks.changesOtherConfigs(delta) && Steward.hasOpenClaim(image))) {
+        || (HiddenConfigs.changesOtherConfigs(delta) && Steward.hasOpenClaim(image))) {
       passSoon();
     }
     seenOwner = owner;
