@@ -2,6 +2,7 @@ package dev.tidemark.config;
 
 import dev.tidemark.log.common.LogConfig;
 import dev.tidemark.metadata.BrokerKeys;
+import dev.tidemark.metadata.GroupConfigs;
 import dev.tidemark.metadata.HealingConfig;
 import dev.tidemark.metadata.ShareDefaults;
 import dev.tidemark.replica.fetch.ReplicaFetcherConfig;
@@ -258,6 +259,11 @@ public final class SupportedConfigs {
 
   public static final ConfigDefinition<Integer> GROUP_CONSUMER_ASSIGNMENT_INTERVAL_MS =
       add(ConfigDefinition.ofInt("group.consumer.assignment.interval.ms", 0, 0));
+
+  static {
+    add(ConfigDefinition.ofInt(GroupConfigs.OFFSETS_RETENTION_MINUTES, Integer.MAX_VALUE, 1));
+    add(ConfigDefinition.ofBoolean(GroupConfigs.READ_ADDED_PARTITIONS, true));
+  }
 
   // Log defaults
   public static final ConfigDefinition<Integer> LOG_SEGMENT_BYTES =

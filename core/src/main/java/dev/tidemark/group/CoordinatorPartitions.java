@@ -111,6 +111,11 @@ final class CoordinatorPartitions {
     return leadership == null ? -1 : leadership.leaderEpoch();
   }
 
+  /** The partitions that this broker leads, loaded or not. */
+  List<TopicPartition> all() {
+    return elected.keySet().stream().map(id -> new TopicPartition(topic, id)).toList();
+  }
+
   /** Rejects all further appends. */
   void stop() {
     stopped = true;

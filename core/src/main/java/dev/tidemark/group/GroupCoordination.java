@@ -30,6 +30,8 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResultCollection;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.requests.TransactionResult;
@@ -75,6 +77,8 @@ public final class GroupCoordination implements MetadataListener {
   private final CoordinatorPartitions led;
   private final int nodeId;
   private final GroupHeapUsage heapUsage;
+  private final AddedPartitions added;
+  private final OffsetRetention retention;
   private final Map<String, String> properties;
   private final ToIntFunction<String> maxMessageBytes;
   private final Optional<Plugin<Authorizer>> authorizer;
@@ -110,7 +114,13 @@ public final class GroupCoordination implements MetadataListener {
       Optional<Plugin<Authorizer>> authorizer,
       Function<GroupCoordination, ShareState> newShareState) {
     this.authorizer = authorizer;
-    this.heapUsage = new GroupHeapUsage(shard.clock(), maxHeapBytes);
+    this.added =
+        new AddedPartitions(
+            view,
+            Boolean.parseBoolean(
+                properties.getOrDefault(GroupConfigs.READ_ADDED_PARTITIONS, "true").strip()));
+    this.heapUsage = new GroupHeapUsage(shard.clock(), maxHeapBytes, added);
+    this.retention = new OffsetRetention(shard, heapUsage::isShort);
     this.partitions = partitions;
     this.view = view;
     this.shard = shard;
@@ -221,7 +231,27 @@ public final class GroupCoordination implements MetadataListener {
 
   /** Throws a retriable error if the group is new and the client has no share of the heap left. */
   public void checkCapacityFor(String groupId, String client) {
+    if (keepsOffsets() && heapUsage.isShortFor(groupId)) {
+      retention.makeRoom(() ->
+          CompletableFuture.allOf(
+              led.all().stream().map(lazy.get()::expireOffsets).toArray(CompletableFuture[]::new)));
+    }
     heapUsage.checkCapacityFor(groupId, client);
+  }
+
+  /** Whether offsets last as long as their topic. */
+  public boolean keepsOffsets() {
+    return !properties.containsKey(GroupConfigs.OFFSETS_RETENTION_MINUTES);
+  }
+
+  /** Like the coordinator's own method, but with offset 0 for partitions that were added. */
+  public CompletableFuture<OffsetFetchResponseGroup> fetchOffsets(
+      RequestContext context, OffsetFetchRequestGroup request, boolean requireStable) {
+    return startOffsets().fetch(context, request, requireStable);
+  }
+
+  private StartOffsets startOffsets() {
+    return new StartOffsets(lazy.get(), added, view, shard);
   }
 
   /** False until the offsets topic exists, and after {@link #stop}. */
@@ -252,8 +282,13 @@ public final class GroupCoordination implements MetadataListener {
   public void onMetadataUpdate(MetadataDelta delta, MetadataImage image) {
     TopicsDelta topics = delta.topicsDelta();
     ShardGroupCoordinator coordinator = lazy.peek();
+    Map<String, Integer> grown =
+        topics == null ? Map.of() : added.onTopicsChanged(topics, image.topics());
     if (coordinator != null && !stopped) {
       applyMetadata(coordinator, delta, image);
+    }
+    if (!grown.isEmpty() && mayHaveGroups()) {
+      whenStarted(() -> led.all().forEach(partition -> startOffsets().onGrown(partition, grown)));
     }
     if (topics != null && !topics.deletedTopicIds().isEmpty() && mayHaveGroups()) {
       // Start the coordinator if necessary, because offsets stored without a topic id could not be
@@ -322,7 +357,7 @@ public final class GroupCoordination implements MetadataListener {
    */
   private ShardGroupCoordinator create() {
     Time time = new ShardTime(shard.clock());
-    GroupConfigs configs = GroupConfigs.of(properties);
+    GroupConfigs configs = GroupConfigs.of(properties, retention::retentionMs);
     GroupCoordinatorConfig config = configs.coordinator();
     GroupConfigManager groupConfigs = new GroupConfigManager(config, configs.share());
     ShardGroupCoordinator.Environment environment =
@@ -415,12 +450,14 @@ public final class GroupCoordination implements MetadataListener {
     @Override
     public void afterRollback(TopicPartition partition) {
       current.restoreSessionTimeouts(partition);
+      startOffsets().store(partition);
     }
 
     @Override
     public void removeStale(TopicPartition partition, StaleOffsets stale) {
       current.appendTombstones(partition, stale.tombstones());
       current.deleteSharePartitions(partition, stale.sharedTopics());
+      startOffsets().store(partition);
     }
 
     @Override

@@ -49,6 +49,7 @@ final class GroupHeapUsage {
 
   private final Clock clock;
   private final ClientBudget budget;
+  private final AddedPartitions added;
   private final Map<String, Map<String, TopicOffsets>> groups = new HashMap<>();
 
   /** The size of a Streams group's topology, or of a share group's partitions. */
@@ -71,24 +72,37 @@ final class GroupHeapUsage {
     }
   }
 
-  GroupHeapUsage(Clock clock, long maxBytes) {
+  GroupHeapUsage(Clock clock, long maxBytes, AddedPartitions added) {
+    this.added = added;
     this.clock = clock;
     this.budget = new ClientBudget(maxBytes);
   }
 
-  /** Returns Kafka's serde, extended to count every record. */
+  /** Returns Kafka's serde, extended to count every record and to track added partitions. */
   GroupCoordinatorRecordSerde countingSerde() {
     return new GroupCoordinatorRecordSerde() {
       @Override
       public byte[] serializeKey(CoordinatorRecord record) {
         Detour.onShard(() -> count(record));
+        if (record.key() instanceof OffsetCommitKey key
+            && record.value() != null
+            && record.value().message() instanceof OffsetCommitValue value) {
+          added.onWrite(key, value, record.value().version());
+        }
         return super.serializeKey(record);
       }
 
       @Override
       public CoordinatorRecord deserialize(ByteBuffer key, @Nullable ByteBuffer value) {
         CoordinatorRecord record = super.deserialize(key, value);
-        Detour.onShard(() -> count(record));
+        Detour.onShard(() -> {
+          count(record);
+          if (record.key() instanceof OffsetCommitKey offset
+              && record.value() != null
+              && record.value().message() instanceof OffsetCommitValue stored) {
+            added.onLoaded(offset, stored);
+          }
+        });
         return record;
       }
     };
@@ -112,6 +126,15 @@ final class GroupHeapUsage {
     throw Errors.COORDINATOR_NOT_AVAILABLE.exception(message);
   }
 
+  /** Whether a group with this id would be new, and the groups have nearly used up their share. */
+  boolean isShortFor(String groupId) {
+    return isShort() && !groups.containsKey(groupId);
+  }
+
+  boolean isShort() {
+    return budget.isNearlyUsed();
+  }
+
   int offsetCount(String groupId) {
     return groups.getOrDefault(groupId, Map.of()).values().stream()
         .mapToInt(topic -> topic.partitions.cardinality())
@@ -121,6 +144,7 @@ final class GroupHeapUsage {
   /** Stops counting the groups that the coordinator has unloaded. */
   void removeIf(Predicate<String> unloaded) {
     groups.keySet().stream().filter(unloaded).toList().forEach(this::remove);
+    added.forgetGroups(unloaded);
   }
 
   private void count(CoordinatorRecord record) {
@@ -185,6 +209,7 @@ final class GroupHeapUsage {
       offsets.metadataLength = Math.max(offsets.metadataLength, value.metadata().length());
     } else if (offsets.partitions.isEmpty()) {
       topics.remove(key.topic());
+      added.forget(new AddedPartitions.Reader(key.group(), key.topic()));
     }
     budget.add(key.group(), offsets.bytes() - bytesBefore);
   }

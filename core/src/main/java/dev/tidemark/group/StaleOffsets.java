@@ -50,7 +50,7 @@ final class StaleOffsets {
    * Whether the topic was deleted, and possibly recreated. A zero id matches any topic of that
    * name, because Tidemark 0.1.0 stored no topic id for commits by name.
    */
-  private static boolean isDeleted(@Nullable TopicImage topic, Uuid id) {
+  static boolean isDeleted(@Nullable TopicImage topic, Uuid id) {
     return topic == null || !(id.equals(Uuid.ZERO_UUID) || id.equals(topic.id()));
   }
 

@@ -3,6 +3,7 @@ package dev.tidemark.metadata;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
@@ -14,8 +15,18 @@ public record GroupConfigs(
     GroupCoordinatorConfig coordinator,
     ShareGroupConfig share,
     ShareCoordinatorConfig shareCoordinator) {
+  public static final String OFFSETS_RETENTION_MINUTES = "offsets.retention.minutes";
+
+  /** Whether a group starts an added partition at offset 0, whatever its auto.offset.reset. */
+  public static final String READ_ADDED_PARTITIONS = "tidemark.group.read.added.partitions";
+
   /** Throws IllegalArgumentException or KafkaException if values contradict each other. */
   public static GroupConfigs of(Map<String, String> properties) {
+    return of(properties, () -> Long.MAX_VALUE);
+  }
+
+  /** {@code defaultRetentionMs} applies to offsets unless the properties have their retention. */
+  public static GroupConfigs of(Map<String, String> properties, LongSupplier defaultRetentionMs) {
     Map<String, String> coordinator = only(properties, GroupCoordinatorConfig.CONFIG_DEF);
     // Default to the minimum interval: Kafka measures it on the wall clock, so a clock that steps
     // back would stall all rebalances.
@@ -27,7 +38,15 @@ public record GroupConfigs(
     Map<String, String> share = only(properties, ShareGroupConfig.CONFIG_DEF);
     share.putAll(coordinator); // some of its limits depend on the coordinator's
     return new GroupConfigs(
-        GroupCoordinatorConfig.fromProps(coordinator),
+        new GroupCoordinatorConfig(
+            new AbstractConfig(GroupCoordinatorConfig.CONFIG_DEF, coordinator, false)) {
+          @Override
+          public long offsetsRetentionMs() {
+            return coordinator.containsKey(OFFSETS_RETENTION_MINUTES)
+                ? super.offsetsRetentionMs()
+                : defaultRetentionMs.getAsLong();
+          }
+        },
         ShareGroupConfig.fromProps(share),
         new ShareCoordinatorConfig(
             new AbstractConfig(

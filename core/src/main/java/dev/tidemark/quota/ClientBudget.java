@@ -33,6 +33,11 @@ public final class ClientBudget {
     return limitBytes;
   }
 
+  /** Whether less is left below the limit than the size of the reserve. */
+  public boolean isNearlyUsed() {
+    return usedBytes > limitBytes - limitBytes / FRACTION;
+  }
+
   /** Returns whether the client may create an id that does not exist yet. */
   public boolean admit(String id, String client) {
     if (usedBytes < limitBytes) {

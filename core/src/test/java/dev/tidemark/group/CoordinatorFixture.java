@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
@@ -17,6 +18,7 @@ import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.metadata.PartitionChangeRecord;
 import org.apache.kafka.common.metadata.PartitionRecord;
@@ -45,30 +47,38 @@ final class CoordinatorFixture {
   final FakeShard shard = new FakeShard();
   final MemoryOffsetsPartition partition = new MemoryOffsetsPartition(shard);
   private final MetadataView view = new MetadataView();
-  final GroupCoordination groups =
-      new GroupCoordination(
-          partition,
-          view,
-          shard,
-          1,
-          Map.of(),
-          topic -> 1 << 20,
-          HEAP_BYTES,
-          Optional.empty(),
-          coordination ->
-              new GroupShareState(
-                  shard,
-                  view,
-                  coordination,
-                  new BackgroundStart<>(
-                      shard,
-                      () -> {
-                        throw new AssertionError("no share groups");
-                      },
-                      started -> {})));
+  final GroupCoordination groups;
+
+  private GroupCoordination create(Map<String, String> configs, long heapBytes) {
+    return new GroupCoordination(
+        partition,
+        view,
+        shard,
+        1,
+        configs,
+        topic -> 1 << 20,
+        heapBytes,
+        Optional.empty(),
+        coordination ->
+            new GroupShareState(
+                shard,
+                view,
+                coordination,
+                new BackgroundStart<>(
+                    shard,
+                    () -> {
+                      throw new AssertionError("no share groups");
+                    },
+                    started -> {})));
+  }
 
   /** Creates the topics t0, t1 and so on, with one partition each. */
   CoordinatorFixture(int topics) {
+    this(topics, Map.of(), HEAP_BYTES);
+  }
+
+  CoordinatorFixture(int topics, Map<String, String> configs, long heapBytes) {
+    groups = create(configs, heapBytes);
     view.addListener(groups);
     publish(delta -> {
       addTopic(delta, Topic.GROUP_METADATA_TOPIC_NAME, OFFSETS_ID);
@@ -82,10 +92,19 @@ final class CoordinatorFixture {
 
   private static void addTopic(MetadataDelta delta, String name, Uuid id) {
     delta.replay(new TopicRecord().setName(name).setTopicId(id));
+    addPartition(delta, id, 0);
+  }
+
+  /** Adds a partition to t0, without running any event. */
+  void addPartition(int index) {
+    publish(delta -> addPartition(delta, new Uuid(2, 0), index));
+  }
+
+  private static void addPartition(MetadataDelta delta, Uuid id, int index) {
     delta.replay(
         new PartitionRecord()
             .setTopicId(id)
-            .setPartitionId(0)
+            .setPartitionId(index)
             .setReplicas(List.of(1, 2))
             .setIsr(List.of(1, 2))
             .setLeader(1)
@@ -116,11 +135,15 @@ final class CoordinatorFixture {
 
   /** Commits an offset of t0 for the group "g". Returns null if there is no response. */
   Errors commit(long offset) {
+    return commit("g", offset);
+  }
+
+  Errors commit(String group, long offset) {
     var topic =
         new OffsetCommitRequestTopic()
             .setName("t0")
             .setPartitions(List.of(new OffsetCommitRequestPartition().setCommittedOffset(offset)));
-    var request = new OffsetCommitRequestData().setGroupId("g").setTopics(List.of(topic));
+    var request = new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(topic));
     var error =
         groups
             .coordinator()
@@ -146,6 +169,20 @@ final class CoordinatorFixture {
   CompletableFuture<OffsetFetchResponseGroup> fetch() {
     var all = new OffsetFetchRequestGroup().setGroupId("g").setTopics(null);
     return groups.coordinator().fetchOffsets(context(ApiKeys.OFFSET_FETCH), all, false);
+  }
+
+  /** What a consumer of the group is told about the first partitions of t0. */
+  List<Long> offsets(String group, int partitions) {
+    var topic =
+        new OffsetFetchRequestTopics()
+            .setName("t0")
+            .setPartitionIndexes(IntStream.range(0, partitions).boxed().toList());
+    var request = new OffsetFetchRequestGroup().setGroupId(group).setTopics(List.of(topic));
+    var response = groups.fetchOffsets(context(ApiKeys.OFFSET_FETCH), request, false);
+    shard.runAll();
+    return response.getNow(null).topics().getFirst().partitions().stream()
+        .map(one -> one.committedOffset())
+        .toList();
   }
 
   static RequestContext context(ApiKeys api) {

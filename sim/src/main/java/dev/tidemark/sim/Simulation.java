@@ -20,6 +20,7 @@ import dev.tidemark.sim.fault.FaultShape;
 import dev.tidemark.sim.load.Bystander;
 import dev.tidemark.sim.load.CutClient;
 import dev.tidemark.sim.load.DrawnConsumer;
+import dev.tidemark.sim.load.GrowingGroup;
 import dev.tidemark.sim.load.LevelReader;
 import dev.tidemark.sim.load.MisconfiguredBroker;
 import dev.tidemark.sim.load.Operator;
@@ -395,6 +396,7 @@ public final class Simulation {
     }
     drawn.createOffsetsTopic();
     cluster.requireTopic(Bystander.TOPIC, 1, REPLICAS, Map.of());
+    cluster.requireTopic(GrowingGroup.TOPIC, 1, REPLICAS, Map.of());
     RunParameters.delayNewTopics(cluster);
     createMainTopic();
     RequiredService service = new RequiredService(cluster, checks, parameters);
@@ -475,6 +477,7 @@ public final class Simulation {
     bystanders.forEach(
         one -> service.require("a write of " + one.name(), one::writes, one::partitions));
     List<RoutingClient> routing = startRoutingClients(service);
+    GrowingGroup growing = new GrowingGroup(cluster);
     CutClient cuts =
         coverage.addIf(Feature.CUTS, hasCuts())
             ? new CutClient(cluster, TOPIC, checks.cuts())
@@ -483,6 +486,7 @@ public final class Simulation {
     if (operator != null) {
       operator.stop();
     }
+    growing.stop();
     comparison.quiesce();
     drawn.quiesce();
     groups.quiesce();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** One node's wrong wall clock deletes nothing. Records and offsets last seven days by default. */
+/** One node's wrong wall clock deletes nothing. Records and offsets last seven days. */
 class WrongClockTest {
   private static final long EIGHT_DAYS_MS = 8 * 86_400_000L;
   private static final List<Integer> ALL = List.of(1, 2, 3);
@@ -37,6 +37,7 @@ class WrongClockTest {
                 "log.initial.task.delay.ms", "0",
                 "log.retention.check.interval.ms", "1000",
                 "log.cleaner.backoff.ms", "1000",
+                "offsets.retention.minutes", "10080",
                 "offsets.retention.check.interval.ms", "1000"));
   }
 

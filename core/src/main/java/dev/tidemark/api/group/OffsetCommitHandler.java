@@ -11,6 +11,7 @@ import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.OffsetCommitRequest;
 import org.apache.kafka.common.requests.OffsetCommitResponse;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.image.TopicImage;
@@ -62,6 +63,10 @@ public final class OffsetCommitHandler implements RequestHandler {
     groups.checkOffsets(
         data.groupId(), known, topic -> topic.name(), topic -> topic.partitions(), request::spend);
     data.setTopics(known);
+    if (groups.keepsOffsets()) {
+      // Up to version 4 a client may set a retention, and some send one of a day by default.
+      data.setRetentionTimeMs(OffsetCommitRequest.DEFAULT_RETENTION_TIME);
+    }
     GroupResponder.whenDone(
         request,
         groups.coordinator().commitOffsets(request.context(), data, BufferSupplier.NO_CACHING),

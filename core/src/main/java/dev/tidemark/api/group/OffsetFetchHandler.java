@@ -87,7 +87,6 @@ public final class OffsetFetchHandler implements RequestHandler {
           new OffsetFetchResponseGroup().setGroupId(group.groupId()).setTopics(unknown));
     }
     return groups
-        .coordinator()
         .fetchOffsets(request.context(), group, requireStable)
         .thenApply(fetched -> complete(fetched, unknown, byId))
         .exceptionally(failure -> failed(request, group, failure));

@@ -411,6 +411,12 @@ public enum PrivateField {
       "MetadataRequest",
       "empty",
       "The response names the leaders of the metadata, even where the broker refuses its own partitions."),
+  KNOWN_PARTITIONS(
+      10_220,
+      Release.SIXTH,
+      "OffsetCommitValue",
+      "int64",
+      "The topic's partitions from this index on were added after the group began to read it."),
   SOFTWARE_VERSION(
       10_200,
       Release.THIRD,

@@ -22,6 +22,7 @@ import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.protocol.types.BoundField;
 import org.apache.kafka.common.protocol.types.Schema;
 import org.apache.kafka.common.protocol.types.TaggedFields;
+import org.apache.kafka.coordinator.group.generated.OffsetCommitValue;
 import org.apache.kafka.coordinator.share.generated.ShareSnapshotValue;
 import org.apache.kafka.coordinator.share.generated.ShareUpdateValue;
 import org.apache.kafka.coordinator.transaction.generated.TransactionLogValue;
@@ -99,6 +100,7 @@ class PrivateFieldTest {
             EXPECTED_END 10160 FIFTH
             ELECTION_TARGET 10080 SECOND
             FILTERED 10100 THIRD
+            KNOWN_PARTITIONS 10220 SIXTH
             SOFTWARE_VERSION 10200 THIRD
             PRINCIPAL 10201 THIRD
             """
@@ -150,6 +152,7 @@ class PrivateFieldTest {
       collectTags(api.name + "Response", api.responseSchemas(), kafka);
     }
     collectTags("TransactionLogValue", TransactionLogValue.SCHEMAS, kafka);
+    collectTags("OffsetCommitValue", OffsetCommitValue.SCHEMAS, kafka);
     collectTags("ShareSnapshotValue", ShareSnapshotValue.SCHEMAS, kafka);
     collectTags("ShareUpdateValue", ShareUpdateValue.SCHEMAS, kafka);
     collectTags("LeaderChangeMessage", LeaderChangeMessage.SCHEMAS, kafka);

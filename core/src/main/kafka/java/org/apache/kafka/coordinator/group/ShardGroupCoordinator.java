@@ -2,6 +2,7 @@ package org.apache.kafka.coordinator.group;
 
 import java.lang.invoke.MethodHandles;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -9,7 +10,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -267,6 +271,56 @@ public final class ShardGroupCoordinator {
                   all.subList(0, Math.min(maxOffsets, all.size())), Errors.NONE);
             })
         .exceptionally(failure -> deletionError(List.of(groupId), failure));
+  }
+
+  /**
+   * See {@link ShardInternals#forEachSubscriber}. {@code then} follows in the same event. Neither
+   * runs unless the partition is active.
+   */
+  public void forEachSubscriber(
+      TopicPartition partition,
+      Set<String> topics,
+      BiConsumer<String, String> action,
+      Runnable then) {
+    var _ =
+        runtime.scheduleReadOperation(
+            "find-subscribers",
+            partition,
+            (shard, _) -> {
+              ShardInternals.forEachSubscriber(shard, topics, action);
+              then.run();
+              return true;
+            });
+  }
+
+  /** What a group has in the partitions of one topic. */
+  public record StoredOffsets(IntPredicate isCommitted, IntPredicate isPending) {}
+
+  /**
+   * Writes the offsets that {@code add} puts into the list, in as many batches as they need.
+   * Completes with its result once they are committed.
+   */
+  public <T> CompletableFuture<T> addOffsets(
+      String groupId, String topic, BiFunction<StoredOffsets, List<CoordinatorRecord>, T> add) {
+    return runtime.scheduleWriteOperation(
+        "add-offsets",
+        partitionOf(groupId),
+        shard -> {
+          var stored =
+              new StoredOffsets(
+                  one -> ShardInternals.hasOffset(shard, groupId, topic, one),
+                  one -> ShardInternals.hasPendingOffset(shard, groupId, topic, one));
+          List<CoordinatorRecord> records = new ArrayList<>();
+          T result = add.apply(stored, records);
+          return new CoordinatorResult<>(
+              records, result, null, /* replayRecords= */ true, /* isAtomic= */ false);
+        });
+  }
+
+  /** Deletes the offsets of one partition that are past their retention, and groups without any. */
+  public CompletableFuture<Void> expireOffsets(TopicPartition partition) {
+    return runtime.scheduleWriteOperation(
+        "expire-offsets", partition, GroupCoordinatorShard::cleanupGroupMetadata);
   }
 
   private static Errors deletionError(List<String> groupIds, Throwable failure) {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
@@ -141,6 +142,35 @@ final class ShardInternals {
           .forEach((id, topic) -> partitions.put(id, Set.copyOf(topic.partitions())));
     }
     return partitions;
+  }
+
+  /** Calls the action with each consumer group and each of these topics that it subscribes to. */
+  static void forEachSubscriber(
+      GroupCoordinatorShard shard, Set<String> topics, BiConsumer<String, String> action) {
+    GroupMetadataManager groups = (GroupMetadataManager) GROUPS.get(shard);
+    for (String groupId : groups.groupIds()) {
+      Group group = groups.group(groupId);
+      for (String topic : topics) {
+        // A classic group that does not know its subscriptions claims every topic.
+        if (group instanceof ClassicGroup classic
+            ? classic.subscribedTopics().orElse(Set.of()).contains(topic)
+            : group.type() != Group.GroupType.SHARE && group.isSubscribedToTopic(topic)) {
+          action.accept(groupId, topic);
+        }
+      }
+    }
+  }
+
+  static boolean hasOffset(
+      GroupCoordinatorShard shard, String groupId, String topic, int partition) {
+    return ((OffsetMetadataManager) OFFSETS.get(shard))
+        .hasCommittedOffset(groupId, topic, partition);
+  }
+
+  static boolean hasPendingOffset(
+      GroupCoordinatorShard shard, String groupId, String topic, int partition) {
+    return ((OffsetMetadataManager) OFFSETS.get(shard))
+        .hasPendingTransactionalOffsets(groupId, topic, partition);
   }
 
   static boolean isShareGroup(GroupCoordinatorShard shard, String groupId) {
