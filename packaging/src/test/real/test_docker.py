@@ -49,6 +49,33 @@ class DockerTest(unittest.TestCase):
                 sh(f"{run} -e TIDEMARK_FORMAT=true tidemark", fails=True),
             )
 
+    def test_a_named_volume_on_an_empty_directory_of_the_host_is_not_new(self) -> None:
+        sh(f"""mkdir -m 777 bound
+            docker volume create -o type=none -o o=bind -o device={WORK}/bound bound""")
+        options = "-v bound:/var/lib/tidemark -e TIDEMARK_FORMAT=true tidemark"
+        self.addCleanup(sh, "docker rm --force bound")
+        sh(f"docker create --name bound {options}")
+
+        def start() -> str:
+            sh("docker start bound")
+            await_condition(
+                "the node to serve or exit",
+                lambda: (
+                    "is ready" in sh("docker logs bound 2>&1")
+                    or not sh("docker ps -q -f name=bound")
+                ),
+            )
+            return sh("docker logs bound 2>&1")
+
+        log = start()
+        self.assertFalse((WORK / "bound/data/meta.properties").exists(), log)
+        self.assertRegex(log, "bound to the directory /.*/bound .* command 'format'")
+
+        sh(f"docker run --rm {options} format")
+        later = start().removeprefix(log)
+        self.assertIn("is ready", later)
+        self.assertNotIn("missing disk", later)
+
     def test_options_go_to_the_server_and_files_to_format(self) -> None:
         for words in ("--help", "server --help", "tidemark server --config=x --help"):
             self.assertIn(
