@@ -12,7 +12,7 @@ controllers: 3
 # If empty, the pods form the cluster themselves. Otherwise the output of 'tidemark random-uuid', which never changes.
 clusterId: ""
 
-# Empty volumes start a new cluster only within an hour of the installation. false: never; they only join a running one.
+# Empty volumes start a new cluster only at the release's first start. false: never; they only join a running one.
 # An installation with a clusterId must set it: to true only while a new cluster starts for the first time.
 bootstrap: null
 
@@ -170,8 +170,9 @@ extraVolumeMounts: []
 
 # For all pods but those that run before an upgrade. Annotations, which can grant a bucket's role, imply create.
 serviceAccount:
+  # Whether to create the account that name names.
   create: false
-  # If empty, the chart's name with create or rack.nodeLabel, and otherwise the namespace's default.
+  # If empty, the chart creates an account with its own name.
   name: ""
   annotations: {}
 

@@ -3,7 +3,6 @@
 import os
 import re
 import subprocess
-import time
 import unittest
 from typing import Any
 
@@ -216,16 +215,37 @@ class ChartTest(unittest.TestCase):
         self.assertIn("tidemark.join=", files["a-tidemark-0.properties"])
         self.assertNotIn("tidemark.form=", files["a-tidemark-0.properties"])
 
-    def test_only_an_installation_allows_a_new_cluster_and_only_for_an_hour(
+    def test_an_installation_renders_no_permission_and_no_record(self) -> None:
+        for values in ({}, {"clusterId": "", "bootstrap": None}, {"trial": True}):
+            text = helm("template", "a", **values).stdout
+            self.assertEqual(
+                text, helm("template", "--is-upgrade", "a", **values).stdout
+            )
+            names = [one["metadata"]["name"] for one in yaml.safe_load_all(text)]
+            self.assertIn("a-tidemark", names)
+            self.assertNotIn("a-tidemark-0-started", names)
+
+    def test_only_the_first_container_has_a_token_and_it_writes_only_records(
         self,
     ) -> None:
-        for values in ({}, {"clusterId": "", "bootstrap": None}, {"trial": True}):
-            deadline = int(render(**values)["ConfigMap"]["data"]["new-until"])
-            self.assertAlmostEqual(deadline, time.time() + 3600, delta=60)
-            upgrade = helm("template", "--is-upgrade", "a", **values)
-            self.assertEqual(upgrade.returncode, 0, upgrade.stderr)
-            self.assertNotIn("\n  new-until:", upgrade.stdout)
-        self.assertNotIn("new-until", render(bootstrap=False)["ConfigMap"]["data"])
+        release = render()
+        self.assertEqual(
+            [(one["verbs"], one["resourceNames"]) for one in release["Role"]["rules"]],
+            [
+                (["get"], ["a-tidemark"]),
+                (["create", "patch"], [f"a-tidemark-{n}-started" for n in range(3)]),
+            ],
+        )
+        pod = release["StatefulSet"]["spec"]["template"]["spec"]
+        (subject,) = release["RoleBinding"]["subjects"]
+        self.assertEqual(subject["name"], release["ServiceAccount"]["metadata"]["name"])
+        self.assertEqual(subject["name"], pod["serviceAccountName"])
+        self.assertFalse(pod["automountServiceAccountToken"])
+        self.assertNotIn("/etc/tidemark/api", str(pod["containers"]))
+
+        release = render(serviceAccount={"name": "own"})
+        self.assertNotIn("ServiceAccount", release)
+        self.assertEqual(release["RoleBinding"]["subjects"][0]["name"], "own")
 
     def test_clients_outside_get_what_protects_those_inside(self) -> None:
         release = render(

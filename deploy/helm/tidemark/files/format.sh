@@ -5,7 +5,11 @@ set -eu
 umask 027
 nodes=/etc/tidemark/nodes
 data=/var/lib/tidemark/data
+permission=$data/tidemark-allow-new-cluster
 arguments=/tmp/arguments
+api=/etc/tidemark/api
+pod=$1
+record=$pod-started
 
 add_users() {
   for file in /etc/tidemark/scram/*; do
@@ -22,30 +26,48 @@ add_users() {
   done
 }
 
-is_new_release() {
-  deadline=/etc/tidemark/cluster/new-until
-  [ -f "$deadline" ] && [ "$(date +%s)" -lt "$(cat "$deadline")" ]
+# image.tag may name a release before 0.5, which cannot record a start and takes no permission.
+can_record() {
+  commands=$(tidemark --help) || exit
+  echo "$commands" | grep -q allow-new-cluster
 }
 
+record_start() { tidemark record-start "$(cat $api/namespace)" "$record" "${pod%-*}" --credentials $api; }
+
+# Whether the empty volume may start a cluster. Only the pod's first start in this release may, and it keeps the
+# permission on the volume until formatting uses it up. The record comes first, so no failure leaves two permissions.
+may_start_cluster() {
+  [ ! -f $permission ] || return 0
+  [ ! -f "$api/$record" ] || return 1
+  can_record || return 0
+  mkdir -p $data || exit
+  start=$(record_start) || exit
+  [ "$start" = first ] || return 1
+  { touch $permission && sync $permission $data $data/..; } || exit
+}
+
+anew="To give up the data and start a new cluster, uninstall the release and install it again"
+
+# A cluster may be older than its release, or than this chart. A node that has data must start even without the API.
+if [ -f $data/meta.properties ] && [ ! -f "$api/$record" ] && grep -q '^process.roles=.*controller' "$nodes/$pod.properties" && can_record; then
+  record_start > /dev/null || echo "$pod starts all the same, and tries again at its next start."
+fi
+
 : > "$arguments"
-if [ -f "$nodes/$1.format" ]; then
+if [ -f "$nodes/$pod.format" ]; then
   trap ': > "$arguments"' EXIT
-  cat "$nodes/$1.format" > "$arguments"
+  cat "$nodes/$pod.format" > "$arguments"
   if grep -q '^--initial-controllers' "$arguments"; then
-    if [ ! -f "$data/meta.properties" ] && ! is_new_release; then
-      echo "tidemark: the volume of $1 is empty, and only a new release starts a cluster. Bring the volume back, or set bootstrap=false to join the other controllers. For a new cluster, uninstall the release and install it again" >&2
+    if [ ! -f $data/meta.properties ] && ! may_start_cluster; then
+      echo "tidemark: the volume of $pod is empty, but the pod has run before, so it starts no second cluster. Bring the volume back, or set bootstrap=false to join the other controllers. $anew" >&2
       exit 1
     fi
     add_users
   fi
-  tidemark format --config "$nodes/$1.properties" "@$arguments"
-elif grep -q "^tidemark.form=$1\." "$nodes/$1.properties"; then
-  if [ ! -f "$data/meta.properties" ] || [ -f "$data/tidemark-joining" ]; then add_users; fi
-  if [ ! -f "$data/meta.properties" ]; then
-    if ! is_new_release; then
-      echo "The volume of $1 is empty, so it can only join. For a new cluster, uninstall the release and install it again."
-    elif tidemark --help | grep -q allow-new-cluster; then # image.tag may name a release that needs no permission
-      tidemark allow-new-cluster --config "$nodes/$1.properties"
-    fi
+  tidemark format --config "$nodes/$pod.properties" "@$arguments"
+elif grep -q "^tidemark.form=$pod\." "$nodes/$pod.properties"; then
+  if [ ! -f $data/meta.properties ] || [ -f $data/tidemark-joining ]; then add_users; fi
+  if [ ! -f $data/meta.properties ] && ! may_start_cluster; then
+    echo "The volume of $pod is empty, but the pod has run before, so it can only join. If all volumes are missing, bring them back. $anew."
   fi
 fi

@@ -111,20 +111,6 @@ bootstrap it joins instead, since only that gives a controller its vote.
 {{- if and $root.Values.clusterId (or $root.Values.bootstrap $isOnlyController (include "tidemark.isOldImage" $root)) }}true{{ end }}
 {{- end }}
 
-{{/*
-Until when, in seconds since 1970, empty volumes may start a new cluster: for an hour after the installation. Pods cannot
-change the release, so only time can end this, and neither an upgrade nor a rollback renews it.
-*/}}
-{{- define "tidemark.newUntil" -}}
-{{- if ne (toString .Values.bootstrap) "false" }}
-{{- if .Release.IsInstall }}
-{{- add (now | unixEpoch) 3600 }}
-{{- else }}
-{{- dig "data" "new-until" "" (lookup "v1" "ConfigMap" .Release.Namespace (include "tidemark.name" .)) }}
-{{- end }}
-{{- end }}
-{{- end }}
-
 {{/* Commands in pods and Jobs connect as a node does. */}}
 {{- define "tidemark.clientConfigs" -}}
 bootstrap.servers={{ include "tidemark.controllers" (list . 9094) }}

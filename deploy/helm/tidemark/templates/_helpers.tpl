@@ -82,9 +82,17 @@ defaults for the values that were added since.
 {{- $bytes | int64 }}
 {{- end }}
 
-{{/* Empty for the namespace's default. */}}
 {{- define "tidemark.serviceAccount" -}}
-{{- .Values.serviceAccount.name | default (ternary (include "tidemark.name" .) "" (or .Values.serviceAccount.create .Values.serviceAccount.annotations .Values.rack.nodeLabel | empty | not)) }}
+{{- .Values.serviceAccount.name | default (include "tidemark.name" .) }}
+{{- end }}
+
+{{/* The ConfigMaps in which the controllers record their first start, as a JSON list. files/format.sh creates them. */}}
+{{- define "tidemark.startRecords" -}}
+{{- $names := list }}
+{{- range until (int .Values.controllers) }}
+{{- $names = append $names (printf "%s-%d-started" (include "tidemark.name" $) .) }}
+{{- end }}
+{{- toJson $names }}
 {{- end }}
 
 {{- define "tidemark.fileChecksum" -}}

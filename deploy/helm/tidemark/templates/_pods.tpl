@@ -76,7 +76,7 @@ template:
     # As process 1, the shell ignores SIGTERM. Each of its steps can be interrupted.
     terminationGracePeriodSeconds: 1
     {{- include "tidemark.pod" . | nindent 4 }}
-    {{- if and (not $job.isEarly) (include "tidemark.serviceAccount" .) }}
+    {{- if not $job.isEarly }}
     serviceAccountName: {{ include "tidemark.serviceAccount" . | quote }}
     {{- end }}
     affinity: {{- pick (.Values.affinity | default dict) "nodeAffinity" | toYaml | nindent 6 }}

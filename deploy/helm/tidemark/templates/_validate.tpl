@@ -66,7 +66,7 @@
 {{- if and .url (eq (not .secretName) (not .credentials)) }}
 {{- fail "set either tieredStorage.secretName to a secret with the bucket's keys, or tieredStorage.credentials to web-identity, container or instance" }}
 {{- end }}
-{{- if and (has .credentials (list "web-identity" "container")) (not (include "tidemark.serviceAccount" $)) }}
+{{- if and (has .credentials (list "web-identity" "container")) (not (or $.Values.serviceAccount.annotations $.Values.serviceAccount.create $.Values.serviceAccount.name)) }}
 {{- fail (printf "tieredStorage.credentials=%s takes the role of a service account; set serviceAccount.annotations, .create or .name" .credentials) }}
 {{- end }}
 {{- if and .url $.Values.backup.to (or (hasPrefix (printf "%s/" (trimSuffix "/" .url)) (printf "%s/" $.Values.backup.to)) (hasPrefix (printf "%s/" (trimSuffix "/" $.Values.backup.to)) (printf "%s/" .url))) }}

@@ -7,9 +7,6 @@ kind: ConfigMap
 metadata: {{- include "tidemark.metadata" . | nindent 2 }}
 data:
   file-checksum: {{ include "tidemark.fileChecksum" . | quote }}
-  {{- with include "tidemark.newUntil" . }}
-  new-until: {{ . | quote }}
-  {{- end }}
   format.sh: | {{- .Files.Get "files/format.sh" | trim | nindent 4 }}
   {{- range $id := until (int .Values.replicas) }}
   {{- $pod := printf "%s-%d" (include "tidemark.name" $) $id }}

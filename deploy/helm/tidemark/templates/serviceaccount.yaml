@@ -1,6 +1,6 @@
 {{- include "tidemark.values" . }}
 {{- $name := include "tidemark.serviceAccount" . }}
-{{- if or .Values.serviceAccount.create .Values.serviceAccount.annotations (and .Values.rack.nodeLabel (not .Values.serviceAccount.name)) }}
+{{- if or .Values.serviceAccount.create .Values.serviceAccount.annotations (not .Values.serviceAccount.name) }}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -9,7 +9,22 @@ metadata:
   labels: {{- include "tidemark.labels" . | nindent 4 }}
   annotations: {{ .Values.serviceAccount.annotations | default dict | toJson }}
 automountServiceAccountToken: false
+---
 {{- end }}
+# For the container 'format', which alone has a token. It reads the release's ConfigMap to make that the records' owner.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: {{- include "tidemark.metadata" . | nindent 2 }}
+rules:
+  - { apiGroups: [""], resources: [configmaps], resourceNames: [{{ include "tidemark.name" . | quote }}], verbs: [get] }
+  - { apiGroups: [""], resources: [configmaps], resourceNames: {{ include "tidemark.startRecords" . }}, verbs: [create, patch] }
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: {{- include "tidemark.metadata" . | nindent 2 }}
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ include "tidemark.name" . | quote }} }
+subjects:
+  - { kind: ServiceAccount, name: {{ $name | quote }}, namespace: {{ .Release.Namespace | quote }} }
 {{- if .Values.rack.nodeLabel }}
 {{- $role := printf "%s.%s.rack" .Release.Namespace (include "tidemark.name" .) }}
 ---

@@ -29,9 +29,7 @@ spec:
     spec:
       terminationGracePeriodSeconds: 120
       {{- include "tidemark.pod" . | nindent 6 }}
-      {{- with include "tidemark.serviceAccount" . }}
-      serviceAccountName: {{ . | quote }}
-      {{- end }}
+      serviceAccountName: {{ include "tidemark.serviceAccount" . | quote }}
       {{- $spread := .Values.topologySpreadConstraints }}
       {{- if and (not $spread) .Values.rack.nodeLabel }}
       {{- $spread = list (dict "topologyKey" .Values.rack.nodeLabel "whenUnsatisfiable" "ScheduleAnyway") }}
@@ -91,9 +89,7 @@ spec:
             {{- if not .Values.plaintext }}
             - { name: scram, mountPath: /etc/tidemark/scram, readOnly: true }
             {{- end }}
-            {{- if .Values.rack.nodeLabel }}
             - { name: api, mountPath: /etc/tidemark/api, readOnly: true }
-            {{- end }}
       containers:
         - name: tidemark
           args: [server, --config, /etc/tidemark/nodes/$(POD_NAME).properties, "@/tmp/arguments"]
@@ -144,13 +140,16 @@ spec:
         # Optional, because a pod must serve its local records even without the bucket's keys.
         - { name: bucket, secret: { secretName: {{ . | quote }}, defaultMode: 288, optional: true } }
         {{- end }}
-        {{- if .Values.rack.nodeLabel }}
         - name: api
           projected:
             sources:
               - serviceAccountToken: { path: token }
               - configMap: { name: kube-root-ca.crt }
-        {{- end }}
+              - downwardAPI: { items: [{ path: namespace, fieldRef: { fieldPath: metadata.namespace } }] }
+              # A pod that finds its record here need not call the API.
+              {{- range include "tidemark.startRecords" . | fromJsonArray }}
+              - configMap: { name: {{ . | quote }}, optional: true }
+              {{- end }}
         {{- with .Values.extraVolumes }}
         {{- toYaml . | nindent 8 }}
         {{- end }}

@@ -25,6 +25,7 @@ import dev.tidemark.cli.node.AllowNewClusterCommand;
 import dev.tidemark.cli.node.FormatCommand;
 import dev.tidemark.cli.node.NodeLabelCommand;
 import dev.tidemark.cli.node.RandomUuidCommand;
+import dev.tidemark.cli.node.RecordStartCommand;
 import dev.tidemark.cli.node.ServerCommand;
 import dev.tidemark.cli.quorum.QuorumCommand;
 import dev.tidemark.cli.quota.QuotaCommand;
@@ -92,7 +93,8 @@ final class RootCommand implements Runnable {
           LauncherCommand.Sim.class,
           CompletionCommand.class,
           RandomUuidCommand.class,
-          NodeLabelCommand.class);
+          NodeLabelCommand.class,
+          RecordStartCommand.class);
 
   @Spec CommandSpec spec = CommandSpec.create();
 
