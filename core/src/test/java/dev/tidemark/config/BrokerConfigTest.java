@@ -26,6 +26,7 @@ class BrokerConfigTest {
           "broker.session.timeout.ms",
           "broker.heartbeat.interval.ms",
           "log.dir",
+          "offsets.retention.minutes",
           "log.flush.interval.messages",
           "socket.send.buffer.bytes",
           "socket.receive.buffer.bytes",

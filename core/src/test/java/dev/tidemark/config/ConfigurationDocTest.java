@@ -41,6 +41,22 @@ class ConfigurationDocTest {
         .allSatisfy(config -> assertThat(notes.get(config.name())).as(config.name()).isNotBlank());
   }
 
+  @Test
+  void each_way_back_to_a_default_of_kafka_is_a_valid_config() throws IOException {
+    String doc = Files.readString(DOC);
+    String table =
+        doc.substring(
+            doc.indexOf("differing defaults: begin"), doc.indexOf("differing defaults: end"));
+
+    assertThat(Pattern.compile("`([\\w.]+)=(\\w+)` \\|").matcher(table).results())
+        .isNotEmpty()
+        .allSatisfy(line -> {
+          ConfigDefinition<?> key = SupportedConfigs.find(line.group(1));
+          assertThat(key).as(line.group(1)).isNotNull();
+          assertThat(key.parse(line.group(2))).hasToString(line.group(2));
+        });
+  }
+
   private static void check(String block, String expected) throws IOException {
     String doc = Files.readString(DOC);
     String begin = "<!-- " + block + " from the code: begin -->\n";
