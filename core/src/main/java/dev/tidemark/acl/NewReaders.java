@@ -1,5 +1,6 @@
 package dev.tidemark.acl;
 
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -26,8 +27,8 @@ public final class NewReaders {
    */
   public static Set<String> of(
       List<AclBinding> onOriginal, List<AclBinding> onCopy, boolean isOpenByDefault) {
-    Set<String> principals = new HashSet<>(Set.of(ANYONE));
-    Set<String> hosts = new HashSet<>(Set.of(ANY_HOST));
+    Set<String> principals = new HashSet<>(List.of(ANYONE));
+    Set<String> hosts = new HashSet<>(List.of(ANY_HOST));
     for (AclBinding acl : Stream.concat(onOriginal.stream(), onCopy.stream()).toList()) {
       principals.add(acl.entry().principal());
       hosts.add(acl.entry().host());
@@ -65,7 +66,7 @@ public final class NewReaders {
         .filter(acl -> acl.entry().host().equals(host) || acl.entry().host().equals(ANY_HOST))
         .map(acl -> acl.entry().permissionType())
         .collect(Collectors.toSet())
-        .equals(Set.of(AclPermissionType.ALLOW));
+        .equals(EnumSet.of(AclPermissionType.ALLOW));
   }
 
   /** A CIDR range is assumed to overlap any other host. */

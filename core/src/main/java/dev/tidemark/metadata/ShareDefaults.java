@@ -1,6 +1,8 @@
 package dev.tidemark.metadata;
 
+import java.util.Collections;
 import java.util.Map;
+import java.util.TreeMap;
 import org.apache.kafka.coordinator.group.GroupConfig;
 
 /**
@@ -23,14 +25,15 @@ public record ShareDefaults(boolean keepsFailed, Map<String, String> groupConfig
   public static ShareDefaults of(Map<String, String> properties) {
     boolean keepsFailed =
         Boolean.parseBoolean(properties.getOrDefault(KEEP_FAILED_RECORDS, "true").trim());
-    return new ShareDefaults(
-        keepsFailed,
-        Map.of(
-            GroupConfig.SHARE_AUTO_OFFSET_RESET_CONFIG,
-            properties.getOrDefault(AUTO_OFFSET_RESET, EARLIEST).trim(),
-            GroupConfig.SHARE_ISOLATION_LEVEL_CONFIG,
-            properties.getOrDefault(ISOLATION_LEVEL, READ_COMMITTED).trim(),
-            GroupConfig.ERRORS_DEADLETTERQUEUE_COPY_RECORD_ENABLE_CONFIG,
-            String.valueOf(keepsFailed)));
+    Map<String, String> configs = new TreeMap<>();
+    configs.put(
+        GroupConfig.SHARE_AUTO_OFFSET_RESET_CONFIG,
+        properties.getOrDefault(AUTO_OFFSET_RESET, EARLIEST).trim());
+    configs.put(
+        GroupConfig.SHARE_ISOLATION_LEVEL_CONFIG,
+        properties.getOrDefault(ISOLATION_LEVEL, READ_COMMITTED).trim());
+    configs.put(
+        GroupConfig.ERRORS_DEADLETTERQUEUE_COPY_RECORD_ENABLE_CONFIG, String.valueOf(keepsFailed));
+    return new ShareDefaults(keepsFailed, Collections.unmodifiableMap(configs));
   }
 }

@@ -67,10 +67,10 @@ class ModuleTableTest {
       cut:            log replica metadata network partition peer tier
       plan:
       healing:        metadata peer plan
-      monitor:        BASE healing maintenance repair.compare controller group link metrics network partition repair.scrub tier
       records:        metadata freshness partition.request
       topic:          metadata controller config
-      share:          log replica metadata metrics freshness partition partition.request peer group records topic tier
+      share:          acl log replica metadata metrics freshness partition partition.request peer group records topic tier
+      monitor:        BASE healing maintenance repair.compare controller group link metrics network partition repair.scrub share tier
       api:            acl metadata controller config network logdir membership partition partition.request topic
       api.access:     acl metadata api cut repair.compare network repair.scrub
       api.produce:    log metadata api network partition.request transaction

@@ -28,6 +28,7 @@ class ShareWindowTest extends ShareGroupFixture {
 
   /** Writes batches of 60 records, and then an abort marker. */
   private void abort(ShareClient client, int batches) {
+    long startOffset = cluster.highWatermark(1, "t");
     client.coordinator(1, CoordinatorType.TRANSACTION, "txn");
     var producer =
         client.until(
@@ -62,7 +63,7 @@ class ShareWindowTest extends ShareGroupFixture {
             .setProducerId(producer.producerId())
             .setProducerEpoch(producer.producerEpoch()),
         EndTxnResponseData.class);
-    cluster.await(() -> cluster.highWatermark(1, "t") == 60L * batches + 1);
+    cluster.await(() -> cluster.highWatermark(1, "t") == startOffset + 60L * batches + 1);
   }
 
   /** Ends the share partition, so that the next fetch loads the stored state. */
@@ -83,6 +84,25 @@ class ShareWindowTest extends ShareGroupFixture {
 
     assertThat(next(a)).containsExactly("1200-1201#1");
     assertThat(a.progress(1)).containsExactly(1200L, 2L);
+  }
+
+  @Test
+  void anAbortedTransactionBehindAFailedRecordIsPassedOverAlsoAfterARestart() throws IOException {
+    ShareClient a = startWithSmallWindow();
+    produce(1);
+    for (int count = 1; count <= 5; count++) {
+      assertThat(next(a)).containsExactly("0-0#" + count);
+      a.acknowledge(1, 0, 0, RELEASE);
+    }
+    abort(a, 20);
+    produce(1);
+
+    a.until(() -> a.fetch(1), all -> all.contains("1201-1202#1"));
+    restart(a);
+    a.until(() -> a.fetch(1), all -> all.contains("1201-1202#1"));
+    a.acknowledge(1, 1201, 1202, ACCEPT);
+
+    assertThat(a.progress(1)).containsExactly(0L, 1L);
   }
 
   @Test
