@@ -166,11 +166,11 @@ class EverydayUseTest {
       producer.abortTransaction();
     }
 
-    assertThat(output("consume ledger --last 3 -e --isolation-level read_committed"))
-        .isEqualTo("b\nc\nd\n");
+    assertThat(output("consume ledger --last 3 -e")).isEqualTo("b\nc\nd\n");
     assertThat(output("consume ledger --consistency linearizable --isolation-level read_committed"))
         .isEqualTo("a\nb\nc\nd\n");
-    assertThat(output("consume ledger --last 2 -e")).isEqualTo("d\naborted\n");
+    assertThat(output("consume ledger --last 2 -e --isolation-level read_uncommitted"))
+        .isEqualTo("d\naborted\n");
   }
 
   @Test

@@ -98,4 +98,10 @@ class TidemarkClientsIT {
     assertThatThrownBy(() -> cluster.awaitLostTail("empty", 0)).hasMessageContaining("after 50 ms");
     assertThatThrownBy(cluster::addBroker).hasMessageContaining("cannot grow");
   }
+
+  @Test
+  void aTestsConsumerLeavesOutAbortedRecords(TidemarkCluster cluster) {
+    assertThat(TidemarkClients.consumerProps(cluster, "readers"))
+        .containsEntry("isolation.level", "read_committed");
+  }
 }

@@ -350,6 +350,9 @@ public final class ConsumeCommand implements Callable<Integer> {
     if (readsCommitted()) {
       transactions.watch(partitions);
     }
+    if (exitAtEnd) {
+      transactions.awaitMarkers();
+    }
     if (group != null) {
       consumer.subscribe(
           List.of(topic),

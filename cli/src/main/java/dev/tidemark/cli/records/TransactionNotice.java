@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -35,6 +36,8 @@ final class TransactionNotice implements AutoCloseable {
   /** A consumer of an idle topic may wait for days. */
   private static final long LATER_INTERVAL_MS = 5_000;
 
+  private static final long MARKER_WAIT_MS = 500;
+  private static final long MARKER_POLL_MS = 20;
   private static final int FIRST_CHECKS = 10;
   private static final int TIMEOUT_MS = 2_000;
 
@@ -107,6 +110,21 @@ final class TransactionNotice implements AutoCloseable {
       print(
           "Waiting: %s has an open transaction, which holds back its records from offset %d on"
               .formatted(partition, open.startOffset));
+    }
+  }
+
+  /**
+   * Gives the transactions that were open at the start a moment to end. A commit returns before its
+   * markers are written, so a read right after it would otherwise end before its records.
+   */
+  void awaitMarkers() {
+    Map<TopicPartition, Open> open = new HashMap<>(atStart.join());
+    long endNs = System.nanoTime() + MILLISECONDS.toNanos(MARKER_WAIT_MS);
+    while (!open.isEmpty() && System.nanoTime() - endNs < 0) {
+      LockSupport.parkNanos(MILLISECONDS.toNanos(MARKER_POLL_MS));
+      Map<TopicPartition, Long> stable = endOffsets(IsolationLevel.READ_COMMITTED);
+      open.entrySet()
+          .removeIf(one -> stable.getOrDefault(one.getKey(), 0L) >= one.getValue().highWatermark);
     }
   }
 
