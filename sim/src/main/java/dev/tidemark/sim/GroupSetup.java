@@ -224,17 +224,11 @@ final class GroupSetup {
                     .setValue(value.toString())));
     var request = new IncrementalAlterConfigsRequestData();
     request.resources().add(resource);
-    var result =
-        cluster
-            .call(
-                1,
-                ApiKeys.INCREMENTAL_ALTER_CONFIGS,
-                1,
-                request,
-                IncrementalAlterConfigsResponseData.class)
-            .responses()
-            .get(0);
-    Errors.forCode(result.errorCode()).maybeThrow();
+    // A connection of its own, since a power loss may have left the shared one half open.
+    var sent = cluster.send(1, ClusterNode.PORT, ApiKeys.INCREMENTAL_ALTER_CONFIGS, 1, request);
+    cluster.await("the configs of group " + group.id(), () -> !sent.isPending());
+    var response = (IncrementalAlterConfigsResponseData) requireNonNull(sent.response());
+    Errors.forCode(response.responses().getFirst().errorCode()).maybeThrow();
   }
 
   void quiesce() {
