@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A client asks a broker to which it is connected for the leader, and one that uses a single
  * partition is connected only to that partition's leader. So this broker does not name itself for a
  * partition that it refuses. It also closes the connection, since the client would otherwise keep
- * asking here: at once if it is cut off, and else when the client has asked in vain for a while.
- * See docs/internals/decisions/0046-the-lease-is-a-shortcut.md.
+ * asking here: at once if it is cut off from brokers that may be running, and else when the client
+ * has asked in vain for a while. See docs/internals/decisions/0046-the-lease-is-a-shortcut.md.
  */
 public final class LeaderRouting {
   /** The software name in the ApiVersions requests of Kafka's Java clients. */
@@ -61,7 +61,8 @@ public final class LeaderRouting {
    * @param mayLackLeader false if the client's repeated requests have another reason
    */
   public boolean sendElsewhere(Request request, boolean mayLackLeader) {
-    if (!(isStuck(request) && mayLackLeader) && !refusals.isCutOff()) {
+    boolean mayHaveSuccessor = refusals.isCutOff() && !refusals.isLastBroker();
+    if (!(isStuck(request) && mayLackLeader) && !mayHaveSuccessor) {
       return false;
     }
     Probe.CLIENT_SENT_ELSEWHERE.reached();

@@ -17,6 +17,7 @@ public final class Refusals {
   private final Set<TopicPartition> replaceable = ConcurrentHashMap.newKeySet();
   private final Set<Integer> confirmedShards = ConcurrentHashMap.newKeySet();
   private volatile boolean refusesAll;
+  private volatile boolean isLastBroker;
 
   Refusals(BooleanSupplier holdsLease) {
     this.holdsLease = holdsLease;
@@ -40,6 +41,15 @@ public final class Refusals {
   public boolean isCutOff() {
     return (refusesAll || (!replaceable.isEmpty() && confirmedShards.isEmpty()))
         && !holdsLease.getAsBoolean();
+  }
+
+  /** Whether a broker that is cut off has found all others {@linkplain DeadBrokers dead}. */
+  public boolean isLastBroker() {
+    return isLastBroker;
+  }
+
+  void setLastBroker(boolean value) {
+    isLastBroker = value;
   }
 
   /** A request has waited in vain for a strict lease. This lasts until the lease is granted. */
@@ -70,6 +80,7 @@ public final class Refusals {
 
   void onLeaseGranted() {
     refusesAll = false;
+    isLastBroker = false;
     unproven.clear();
     replaceable.clear();
     confirmedShards.clear();

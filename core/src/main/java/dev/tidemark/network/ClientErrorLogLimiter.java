@@ -28,7 +28,7 @@ public final class ClientErrorLogLimiter {
 
   /** The kinds of error, each of which has its own limit. */
   public enum Kind {
-    BAD_REQUEST("connections closed after requests that could not be parsed or handled"),
+    BAD_REQUEST("closed connections"),
     OLD_CLIENT("connections closed after request versions that Kafka 4 has removed"),
     REQUEST_SIZE("connections closed after requests with an invalid size"),
     CONNECTION_REJECTED("rejected connections"),

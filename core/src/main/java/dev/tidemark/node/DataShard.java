@@ -27,6 +27,7 @@ import dev.tidemark.link.Mirrors;
 import dev.tidemark.log.common.LogId;
 import dev.tidemark.membership.ClusterPartitionCalls;
 import dev.tidemark.membership.ControllerChannel;
+import dev.tidemark.membership.DeadBrokers;
 import dev.tidemark.membership.LeaseOrRounds;
 import dev.tidemark.membership.LedPartitionCalls;
 import dev.tidemark.membership.ShardStatus;
@@ -195,13 +196,25 @@ final class DataShard {
             replicating,
             node.throttles,
             new ShardRepairs(comparer, sources, () -> storage().logs(), shard.timers()));
+    DeadBrokers dead =
+        new DeadBrokers(
+            nodeId,
+            view,
+            new ListenerProbe(dialer, config.cluster().interBrokerListener()),
+            shard.clock(),
+            node.membership.lease().refusals());
     partitions.setProofs(
         new LeaseOrRounds(
             node.membership.lease(),
             replication.rounds(),
             new UncleanTopics(view, new EffectiveConfigs(nodeId, config.texts())),
             partitions::forEachLeader,
-            connections::closeAll,
+            () -> {
+              connections.closeAll();
+              if (shards.here() == 0) {
+                dead.check();
+              }
+            },
             shards));
     TierUpkeep tiering = tiering(membership, calls);
     replication.setLeaderCheck(tiering::onLeading);

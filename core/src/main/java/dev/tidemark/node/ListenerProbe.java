@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.metadata.BrokerRegistration;
 
-/** Probes a broker's inter-broker listener by connecting to it; on the control shard. */
+/** Probes a broker's inter-broker listener by connecting to it, on the dialer's shard. */
 final class ListenerProbe implements BrokerProbe {
   private static final long TIMEOUT_MS = 1_000;
 

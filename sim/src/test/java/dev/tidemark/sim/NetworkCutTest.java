@@ -232,6 +232,21 @@ class NetworkCutTest {
   }
 
   @Test
+  void theLastBrokerThatRunsKeepsItsClients() throws IOException {
+    start(1, false);
+    create(TOPIC, cluster.node(3));
+    cluster.node(1).kill();
+    cluster.node(2).kill();
+    watched.runForMs(8_000);
+
+    var request = new FindCoordinatorRequestData().setCoordinatorKeys(List.of("g"));
+    for (int i = 0; i < 3; i++) { // each call would fail on a connection that is closing
+      assertThat(leadersOf(cluster.metadata(3, TOPIC), TOPIC)).containsExactly(-1);
+      assertThat(cluster.tryCall(3, ApiKeys.FIND_COORDINATOR, 4, request)).isNotNull();
+    }
+  }
+
+  @Test
   void theOnlyBrokerSendsNoClientElsewhere() throws IOException {
     ClusterDriver driver = new ClusterDriver(1, 1, Map.of("tidemark.leader.lease", "strict"));
     driver.create(Topic.GROUP_METADATA_TOPIC_NAME, List.of(1));

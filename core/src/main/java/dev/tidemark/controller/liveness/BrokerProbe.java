@@ -3,12 +3,12 @@ package dev.tidemark.controller.liveness;
 import java.util.function.Consumer;
 import org.apache.kafka.metadata.BrokerRegistration;
 
-/** Checks whether a process listens at a broker's address. Used on the control shard only. */
+/** Checks whether a process listens at a broker's address. Used on one shard only. */
 @FunctionalInterface
 public interface BrokerProbe {
   /**
    * Tries to connect to the broker's inter-broker listener and closes the connection again. {@code
-   * whenDone} is called exactly once, on the control shard, possibly before this method returns.
+   * whenDone} is called exactly once, on that shard, possibly before this method returns.
    */
   void probe(BrokerRegistration broker, Consumer<Outcome> whenDone);
 
