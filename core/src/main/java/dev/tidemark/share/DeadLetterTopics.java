@@ -58,19 +58,23 @@ final class DeadLetterTopics {
   /**
    * Makes one attempt to write a batch, which may be written even if it fails.
    *
-   * @param checksReaders whether the queue must have no readers that the source lacks
+   * @param holdsCopies whether the queue must keep every letter, and have no readers that the
+   *     source lacks
    */
   void write(
       String topic,
       TopicPartition source,
       MemoryRecords batch,
-      boolean checksReaders,
+      boolean holdsCopies,
       Consumer<ApiError> done) {
     MetadataImage image = peers.view().image();
     TopicImage known = image.topics().getTopic(topic);
     String problem = problemWith(topic, known != null);
-    if (problem == null && checksReaders) {
-      problem = readers.problemWith(topic, source.topic(), image.acls());
+    if (problem == null && holdsCopies) {
+      problem =
+          isCompacted(image, topic)
+              ? "compaction would replace letters that have the same key. Set cleanup.policy=delete"
+              : readers.problemWith(topic, source.topic(), image.acls());
     }
     if (problem != null) {
       done.accept(new ApiError(Errors.INVALID_CONFIG, problem));
@@ -117,6 +121,12 @@ final class DeadLetterTopics {
                 .findFirst()
                 .map(EffectiveConfigs.Level::value)
                 .orElse(null));
+  }
+
+  private boolean isCompacted(MetadataImage image, String topic) {
+    return configs.ofTopic(image, topic, TopicConfig.CLEANUP_POLICY_CONFIG).stream()
+        .limit(1)
+        .anyMatch(policy -> policy.value().contains(TopicConfig.CLEANUP_POLICY_COMPACT));
   }
 
   private CreatableTopic newTopic(String name) {

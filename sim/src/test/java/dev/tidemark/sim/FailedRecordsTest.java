@@ -244,7 +244,14 @@ class FailedRecordsTest extends ShareGroupFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"does not exist", "group.enable", "larger than", "would lack the record"})
+  @ValueSource(
+      strings = {
+        "does not exist",
+        "group.enable",
+        "larger than",
+        "compaction",
+        "would lack the record"
+      })
   void aRecordStaysUntilItsQueueTakesAllOfIt(String problem) throws IOException {
     start(1, Map.of());
     configure("errors.deadletterqueue.topic.name", "dlq.t");
@@ -252,6 +259,8 @@ class FailedRecordsTest extends ShareGroupFixture {
       case "group.enable" -> cluster.create("dlq.t", List.of(1));
       case "larger than" ->
           cluster.create("dlq.t", List.of(1), ENABLE, "true", "max.message.bytes", "1000");
+      case "compaction" ->
+          cluster.create("dlq.t", List.of(1), ENABLE, "true", "cleanup.policy", "compact");
       case "would lack the record" -> configure("errors.deadletterqueue.copy.record.enable", false);
       default -> {}
     }
