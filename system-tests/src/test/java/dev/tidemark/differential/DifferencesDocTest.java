@@ -1,9 +1,7 @@
 package dev.tidemark.differential;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import dev.tidemark.docs.GeneratedSection;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
@@ -13,20 +11,10 @@ import org.junit.jupiter.api.Test;
  */
 class DifferencesDocTest {
   private static final Path DOC = Path.of("../docs/internals/differences.md");
-  private static final String BEGIN = "<!-- from the differential test: begin -->\n";
-  private static final String END = "<!-- from the differential test: end -->";
 
   @Test
   void theDocumentedDifferencesAreThoseOfTheDifferentialTest() throws IOException {
-    String doc = Files.readString(DOC);
-    int begin = doc.indexOf(BEGIN) + BEGIN.length();
-    int end = doc.indexOf(END);
-    String table = table();
-    if (Boolean.getBoolean("tidemark.rewrite.docs")) {
-      Files.writeString(DOC, doc.substring(0, begin) + table + doc.substring(end));
-    } else {
-      assertThat(doc.substring(begin, end)).isEqualTo(table);
-    }
+    GeneratedSection.require(DOC, "from the differential test", table());
   }
 
   private static String table() throws IOException {

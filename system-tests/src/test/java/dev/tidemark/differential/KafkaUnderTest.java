@@ -115,20 +115,23 @@ public final class KafkaUnderTest implements AutoCloseable {
 
   /** Formats the log directory of node 1, the only voter. */
   public static void format(Path data, int controllerPort) throws Exception {
-    Uuid directoryId = Uuid.randomUuid();
+    format(data, 1, Uuid.randomUuid(), "1@127.0.0.1:" + controllerPort + ":" + Uuid.randomUuid());
+  }
+
+  /** Formats the log directory of a voter. {@code voters} is as for --initial-controllers. */
+  public static void format(Path data, int id, Uuid clusterId, String voters) throws Exception {
     Formatter formatter =
         new Formatter()
             .setPrintStream(
                 new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8))
-            .setNodeId(1)
-            .setClusterId(Uuid.randomUuid().toString())
+            .setNodeId(id)
+            .setClusterId(clusterId.toString())
             .addDirectory(data.toString())
             .setMetadataLogDirectory(data.toString())
             .setReleaseVersion(MetadataVersion.LATEST_PRODUCTION)
             .setControllerListenerName("CONTROLLER")
             .setHasDynamicQuorum(true)
-            .setInitialControllers(
-                DynamicVoters.parse("1@127.0.0.1:" + controllerPort + ":" + directoryId));
+            .setInitialControllers(DynamicVoters.parse(voters));
     Files.createDirectories(data);
     formatter.run();
   }

@@ -12,7 +12,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /** A server in a JVM that is tuned to start quickly. It can be started repeatedly. */
-final class JavaProgram implements AutoCloseable {
+public final class JavaProgram implements AutoCloseable {
   private static final List<String> FLAGS =
       List.of(
           "-Xms128m",
@@ -25,7 +25,7 @@ final class JavaProgram implements AutoCloseable {
   private final Path log;
   private @Nullable Process process;
 
-  JavaProgram(Path log, String classPath, String... arguments) {
+  public JavaProgram(Path log, String classPath, String... arguments) {
     this.log = log;
     this.command =
         command(classPath, arguments)
@@ -34,7 +34,7 @@ final class JavaProgram implements AutoCloseable {
   }
 
   /** For a program that exits by itself. */
-  static ProcessBuilder command(String classPath, String... arguments) {
+  public static ProcessBuilder command(String classPath, String... arguments) {
     var command =
         new ProcessBuilder(System.getProperty("java.home") + "/bin/java", "-cp", classPath);
     command.command().addAll(FLAGS);
@@ -43,12 +43,12 @@ final class JavaProgram implements AutoCloseable {
     return command;
   }
 
-  static Path writeProperties(Path file, Map<String, String> configs) throws IOException {
+  public static Path writeProperties(Path file, Map<String, String> configs) throws IOException {
     return Files.write(file, configs.entrySet().stream().map(Object::toString).toList());
   }
 
   /** Starts the process without waiting until it serves. */
-  void start() throws IOException {
+  public void start() throws IOException {
     process = command.start();
   }
 
@@ -67,7 +67,7 @@ final class JavaProgram implements AutoCloseable {
   }
 
   /** Sends SIGTERM, and waits for the exit. */
-  void stop() throws Exception {
+  public void stop() throws Exception {
     process.destroy();
     Await.until("the shutdown that is logged in " + log, () -> !process.isAlive());
   }

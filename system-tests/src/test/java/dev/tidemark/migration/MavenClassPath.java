@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * Has Maven resolve another program's jars. One module cannot depend on several releases of Kafka,
  * so each program gets a project of its own, without Tidemark's versions and exclusions.
  */
-final class MavenClassPath {
+public final class MavenClassPath {
   private static final int TIMEOUT_MINUTES = 8;
   private static final List<String> LOGGING =
       List.of("org.slf4j:slf4j-simple:1.7.36", "org.slf4j:slf4j-api:1.7.36");
@@ -22,7 +22,7 @@ final class MavenClassPath {
   private MavenClassPath() {}
 
   /** Each artifact is {@code GROUP:NAME:VERSION}. The result is kept in the build directory. */
-  static String of(List<String> artifacts) throws IOException, InterruptedException {
+  public static String of(List<String> artifacts) throws IOException, InterruptedException {
     String pom =
         """
         <project>

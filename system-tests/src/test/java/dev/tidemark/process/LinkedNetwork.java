@@ -39,7 +39,7 @@ public final class LinkedNetwork implements NodeNetwork {
     }
   }
 
-  LinkedNetwork(int count) throws IOException {
+  public LinkedNetwork(int count) throws IOException {
     this.count = count;
     this.ports = FreePorts.take(3 * count);
     for (int from = 1; from <= count; from++) {
@@ -121,7 +121,12 @@ public final class LinkedNetwork implements NodeNetwork {
 
   @Override
   public Map<String, String> environment(int id) {
-    return Map.of("TIDEMARK_JVM_OPTS", "-Djdk.net.hosts.file=" + hosts.get(id));
+    return Map.of("TIDEMARK_JVM_OPTS", hostsOption(id));
+  }
+
+  /** The JVM option with which the node reaches the others through its links. */
+  public String hostsOption(int id) {
+    return "-Djdk.net.hosts.file=" + hosts.get(id);
   }
 
   @Override

@@ -6,6 +6,7 @@ import dev.tidemark.cli.CommandUnderTest;
 import dev.tidemark.server.call.Caller;
 import dev.tidemark.testing.Await;
 import dev.tidemark.testing.Ran;
+import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -384,7 +385,7 @@ public final class NodeCluster implements AutoCloseable {
   }
 
   /** The output of all nodes. */
-  public String logs() throws Exception {
+  public String logs() throws IOException {
     StringBuilder all = new StringBuilder();
     for (NodeUnderTest node : nodes) {
       all.append("\n--- node ").append(node.id()).append('\n').append(node.log());

@@ -25,7 +25,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /** Nodes with a bucket in SeaweedFS, whose topics move their records there within seconds. */
-final class TieredCluster implements AutoCloseable {
+public final class TieredCluster implements AutoCloseable {
   static final long TASK_INTERVAL_MS = 300;
 
   /** They fill about four segments and eight objects. */
@@ -43,7 +43,7 @@ final class TieredCluster implements AutoCloseable {
     this.nodes = nodes;
   }
 
-  static String configs(SeaweedFs store, String prefix) throws IOException {
+  public static String configs(SeaweedFs store, String prefix) throws IOException {
     // The nodes run as another user, who cannot read the store's directory.
     Path keys = Installation.get().newDirectory("bucket").resolve("keys");
     Files.writeString(keys, Files.readString(store.keyFile(SeaweedFs.KEY_ID, SeaweedFs.SECRET)));

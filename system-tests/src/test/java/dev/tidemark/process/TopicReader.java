@@ -12,11 +12,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /** Collects the committed records of a topic from its beginning. */
-final class TopicReader implements AutoCloseable {
+public final class TopicReader implements AutoCloseable {
   private final List<ConsumerRecord<String, String>> records = new ArrayList<>();
   private final KafkaConsumer<String, String> consumer;
 
-  TopicReader(String bootstrap, String topic) {
+  public TopicReader(String bootstrap, String topic) {
     consumer =
         new KafkaConsumer<>(
             Map.of(
@@ -46,7 +46,7 @@ final class TopicReader implements AutoCloseable {
     return records;
   }
 
-  List<ConsumerRecord<String, String>> toEnd() throws Exception {
+  public List<ConsumerRecord<String, String>> toEnd() throws Exception {
     Map<TopicPartition, Long> ends = consumer.endOffsets(consumer.assignment());
     return until(
         "the end of " + ends.keySet(),
