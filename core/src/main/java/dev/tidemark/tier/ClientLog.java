@@ -126,9 +126,15 @@ public final class ClientLog {
   /**
    * Reads for an application's consumer, which gets no empty batch. The result may start later than
    * {@code offset}. If only empty batches are there, it is a {@link GapMarker}.
+   *
+   * @param skipsMarkers whether the consumer keeps control records from its application
    */
   public LogRead readRecords(
-      long offset, int maxBytes, boolean atLeastOneBatch, long endOffsetExclusive)
+      long offset,
+      int maxBytes,
+      boolean atLeastOneBatch,
+      long endOffsetExclusive,
+      boolean skipsMarkers)
       throws LogOffsetOutOfRangeException, IOException {
     long next = offset;
     for (int i = 0; i < MAX_READS_WITHOUT_RECORDS; i++) {
@@ -141,7 +147,9 @@ public final class ClientLog {
       }
       next = read.nextOffset();
     }
-    ByteBuffer marker = GapMarker.of(offset, next, epochForOffset(next - 1));
+    int epoch = epochForOffset(next - 1);
+    ByteBuffer marker =
+        skipsMarkers ? GapMarker.atEnd(next, epoch) : GapMarker.hidden(offset, next, epoch);
     return atLeastOneBatch || (next >= endOffsetExclusive && marker.remaining() <= maxBytes)
         ? result(new HeapSlice(List.of(marker), 0), next, next)
         : result(null, offset, offset);

@@ -135,11 +135,11 @@ class RestoreAppendsTest {
     assertThat(restore(batch(5))).isEqualTo(0L);
   }
 
-  private List<RecordBatch> fetch(long offset, int maxBytes) {
+  private List<RecordBatch> fetch(long offset, int maxBytes, int version) {
     var request = PartitionFetch.request(T, 0, offset);
     request.topics().getFirst().partitions().getFirst().setPartitionMaxBytes(maxBytes);
     var response =
-        cluster.awaitResult(cluster.send(1, ApiKeys.FETCH, (short) 12, request, one -> one));
+        cluster.awaitResult(cluster.send(1, ApiKeys.FETCH, (short) version, request, one -> one));
     List<RecordBatch> batches = new ArrayList<>();
     FetchResponse.recordsOrFail(PartitionFetch.data((ApiMessage) response))
         .batches()
@@ -160,7 +160,7 @@ class RestoreAppendsTest {
 
     List<Long> read = new ArrayList<>();
     for (long position = 0; position < 40; ) {
-      List<RecordBatch> batches = fetch(position, maxBytes);
+      List<RecordBatch> batches = fetch(position, maxBytes, 10);
       for (RecordBatch batch : batches) {
         batch.ensureValid();
         assertThat(batch).isNotEmpty();
@@ -174,8 +174,22 @@ class RestoreAppendsTest {
     }
 
     assertThat(read).containsExactly(2L, 4L, 5L, 30L);
-    assertThat(fetch(31, maxBytes)).singleElement().matches(GapMarker::is);
-    assertThat(fetch(40, maxBytes)).isEmpty();
+    assertThat(fetch(31, maxBytes, 11))
+        .singleElement()
+        .matches(batch -> GapMarker.is(batch) && batch.baseOffset() == 39);
+    assertThat(fetch(40, maxBytes, 11)).isEmpty();
+  }
+
+  @Test
+  void anOldConsumerGetsNoRecordFromALogThatHasNone() throws IOException {
+    start(1);
+    restore(BatchFilter.emptyBatch(0, 4, 0));
+    cluster.await(() -> cluster.leader(1, T).highWatermark() == 5);
+
+    RecordBatch marker = fetch(0, 1 << 20, 4).getFirst();
+
+    assertThat(marker.nextOffset()).isEqualTo(5);
+    assertThat(marker).extracting(Record::offset).containsExactly(-1L);
   }
 
   @Test

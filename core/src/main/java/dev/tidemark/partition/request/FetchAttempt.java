@@ -224,7 +224,8 @@ final class FetchAttempt {
     boolean atLeastOneBatch = mayExceed && bytes == 0;
     LogRead read =
         reader.purpose() == FetchReader.Purpose.RECORDS
-            ? log.readRecords(requested.fetchOffset(), limit, atLeastOneBatch, end)
+            ? log.readRecords(
+                requested.fetchOffset(), limit, atLeastOneBatch, end, reader.skipsMarkers())
             : log.read(requested.fetchOffset(), limit, atLeastOneBatch, end);
     data.setLogStartOffset(log.startOffset())
         .setAbortedTransactions(reader.readCommitted() ? abortedIn(read, log) : null);

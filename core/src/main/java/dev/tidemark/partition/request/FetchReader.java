@@ -47,6 +47,11 @@ public record FetchReader(
         : Purpose.RECORDS;
   }
 
+  /** kafka-python 2.0 and kafka-go return control records, and send versions 4 and 10. */
+  boolean skipsMarkers() {
+    return version >= FIRST_VERSION_WITH_RACK;
+  }
+
   boolean knowsTopicIds() {
     return version >= FIRST_VERSION_WITH_TOPIC_ID;
   }

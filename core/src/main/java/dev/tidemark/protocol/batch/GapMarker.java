@@ -8,21 +8,33 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
  * Moves a consumer over offsets without records when no record follows them. It is sent, but never
- * stored. Several clients fail at an empty batch, and some hand a control record to the
- * application. So this is a control batch whose one record is just below the fetch offset, where
- * every client drops it. See docs/internals/decisions/0073-consumers-get-no-empty-batches.md.
+ * stored. Several clients fail at an empty batch, so this is a control batch. See
+ * docs/internals/decisions/0073-consumers-get-no-empty-batches.md.
  */
 public final class GapMarker {
   private static final int NO_LEADER = -1;
 
   private GapMarker() {}
 
-  /** Takes up the offsets from the fetch offset to {@code endOffset}, or as many as a batch can. */
-  public static ByteBuffer of(long fetchOffset, long endOffset, int leaderEpoch) {
+  /** A marker at the gap's last offset, past which a client commits as after a transaction. */
+  public static ByteBuffer atEnd(long endOffset, int leaderEpoch) {
+    return of(endOffset - 1, endOffset, leaderEpoch);
+  }
+
+  /**
+   * For a client that would hand the control record to the application. The record is just below
+   * the fetch offset, where every client drops it, and the batch spans as much of the gap as it
+   * can.
+   */
+  public static ByteBuffer hidden(long fetchOffset, long endOffset, int leaderEpoch) {
+    return of(fetchOffset - 1, endOffset, leaderEpoch);
+  }
+
+  private static ByteBuffer of(long baseOffset, long endOffset, int leaderEpoch) {
     ByteBuffer batch = EpochMarker.of(NO_LEADER, leaderEpoch);
     BatchHeader header = new BatchHeader().wrap(batch, 0);
-    header.setBaseOffset(Math.max(0, fetchOffset - 1));
-    header.setLastOffset(Math.min(endOffset - 1, header.baseOffset() + Integer.MAX_VALUE));
+    header.setBaseOffset(baseOffset);
+    header.setLastOffset(Math.min(endOffset - 1, baseOffset + Integer.MAX_VALUE));
     return batch;
   }
 
