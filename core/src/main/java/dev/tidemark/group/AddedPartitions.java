@@ -2,6 +2,7 @@ package dev.tidemark.group;
 
 import dev.tidemark.metadata.MetadataView;
 import dev.tidemark.protocol.field.PrivateField;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -32,13 +33,19 @@ import org.apache.kafka.image.TopicsImage;
 final class AddedPartitions {
   private static final short FIRST_VALUE_VERSION_WITH_TAGS = 4;
 
+  /** Clients learn of a new partition within five minutes by default. */
+  private static final long RECENT_MS = 300_000;
+
   /** A group's place in a topic. */
   record Reader(String group, String topic) {}
 
   /** {@code isStored} is false if the group's offsets come from a release that stored no count. */
   private record Known(int count, boolean isStored) {}
 
+  private record Growth(Uuid topicId, int countBefore, long atMs) {}
+
   private final MetadataView view;
+  private final List<Growth> growths = new ArrayList<>();
   private final boolean isEnabled;
 
   /** Concurrent, since a {@link Detour} writes offsets too. */
@@ -54,7 +61,7 @@ final class AddedPartitions {
   }
 
   /** Returns the topics that have grown, with their earlier partition counts. */
-  Map<String, Integer> onTopicsChanged(TopicsDelta delta, TopicsImage topics) {
+  Map<String, Integer> onTopicsChanged(TopicsDelta delta, TopicsImage topics, long nowMs) {
     delta.deletedTopicIds().forEach(firstCounts::remove);
     Map<String, Integer> grown = new TreeMap<>();
     for (Uuid id : delta.changedTopics().keySet()) {
@@ -64,6 +71,23 @@ final class AddedPartitions {
       if (isEnabled && count > 0 && now != null && now.partitions().size() > count) {
         firstCounts.putIfAbsent(id, count);
         grown.put(now.name(), count);
+        growths.add(new Growth(id, count, nowMs));
+      }
+    }
+    growths.removeIf(one -> nowMs - one.atMs() > RECENT_MS);
+    return grown;
+  }
+
+  /**
+   * The same for the last minutes, in which a group may have had no coordinator. A group without
+   * offsets has no count that would tell.
+   */
+  Map<String, Integer> recentlyGrown(long nowMs) {
+    Map<String, Integer> grown = new TreeMap<>();
+    for (Growth one : growths) {
+      TopicImage topic = view.image().topics().getTopic(one.topicId());
+      if (topic != null && nowMs - one.atMs() <= RECENT_MS) {
+        grown.putIfAbsent(topic.name(), one.countBefore());
       }
     }
     return grown;

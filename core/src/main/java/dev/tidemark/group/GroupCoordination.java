@@ -283,7 +283,9 @@ public final class GroupCoordination implements MetadataListener {
     TopicsDelta topics = delta.topicsDelta();
     ShardGroupCoordinator coordinator = lazy.peek();
     Map<String, Integer> grown =
-        topics == null ? Map.of() : added.onTopicsChanged(topics, image.topics());
+        topics == null
+            ? Map.of()
+            : added.onTopicsChanged(topics, image.topics(), shard.clock().monotonicMs());
     if (coordinator != null && !stopped) {
       applyMetadata(coordinator, delta, image);
     }
@@ -457,7 +459,7 @@ public final class GroupCoordination implements MetadataListener {
     public void removeStale(TopicPartition partition, StaleOffsets stale) {
       current.appendTombstones(partition, stale.tombstones());
       current.deleteSharePartitions(partition, stale.sharedTopics());
-      startOffsets().store(partition);
+      startOffsets().onGrown(partition, added.recentlyGrown(shard.clock().monotonicMs()));
     }
 
     @Override

@@ -56,7 +56,7 @@ final class OffsetRetention {
             shard.execute(() -> apply(Math.max(SHORTEST_MS, nextMs / 4 * 3), expire));
           } else {
             LOG.warn(
-                "Groups have nearly filled their share of the heap, so offsets that were unused for over {} days have expired. Delete unused groups, or raise -Xmx in TIDEMARK_HEAP_OPTS.",
+                "Groups have nearly filled their share of the heap, so any offsets that were unused for over {} days have expired. Delete unused groups, or raise -Xmx in TIDEMARK_HEAP_OPTS.",
                 TimeUnit.MILLISECONDS.toDays(nextMs));
             shard.timers().schedule(PAUSE_MS, () -> isLowering = false);
           }

@@ -82,6 +82,18 @@ class NothingSkippedTest {
   }
 
   @Test
+  void theNextCoordinatorAlsoStartsASubscribedGroupWithoutOffsets() {
+    var _ = node.join("g", List.of("t0"));
+    node.shard.runAll();
+    elect(2);
+    node.addPartition(1);
+
+    elect(1);
+
+    assertThat(node.offsets("g", 2)).containsExactly(-1L, 0L);
+  }
+
+  @Test
   void aGroupThatBeginsLaterChoosesItsOwnStart() {
     node.addPartition(1);
     node.commit(7);
