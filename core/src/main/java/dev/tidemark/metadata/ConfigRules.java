@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 import org.apache.kafka.common.config.ConfigException;
@@ -138,7 +139,7 @@ public final class ConfigRules {
     ConfigKey definition = dynamicOnly == null ? BrokerKeys.find(key) : dynamicOnly;
     boolean fixed =
         definition == null
-            ? DynamicKeys.isOfListenerOrSecurity(key) || key.startsWith(ShareDefaults.PREFIX)
+            ? DynamicKeys.isOfListenerOrSecurity(key) || isFixedDefault(key)
             : dynamicOnly == null && !DynamicKeys.contains(key);
     if (fixed && DynamicKeys.isOfUnsupportedFeature(key)) {
       throw new RejectedException(
@@ -234,5 +235,11 @@ public final class ConfigRules {
       }
     }
     return parts;
+  }
+
+  /** Tidemark's keys for the defaults that differ from Kafka's, which a node reads as it starts. */
+  private static boolean isFixedDefault(String key) {
+    return Stream.of(ShareDefaults.PREFIX, "tidemark.group.", "tidemark.http.read.")
+        .anyMatch(key::startsWith);
   }
 }

@@ -35,6 +35,7 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A share group drops no record that keeps failing, and gets on with the others. */
@@ -108,9 +109,19 @@ class FailedRecordsTest extends ShareGroupFixture {
     produce(3);
 
     assertThat(member("a").fetch(1)).isEmpty();
-    assertThat(
-            cluster.configure(
-                ConfigResource.Type.BROKER, "", "tidemark.share.auto.offset.reset", "earliest"))
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "tidemark.share.auto.offset.reset,latest",
+    "tidemark.group.read.added.partitions,false",
+    "tidemark.http.read.isolation,read_uncommitted"
+  })
+  void aDefaultThatNeedsARestartCannotBeSetDynamically(String key, String value)
+      throws IOException {
+    start(1, Map.of());
+
+    assertThat(cluster.configure(ConfigResource.Type.BROKER, "", key, value))
         .isEqualTo(Errors.INVALID_REQUEST);
   }
 
