@@ -6,7 +6,9 @@ import dev.tidemark.freshness.ContractRead;
 import dev.tidemark.freshness.Position;
 import dev.tidemark.freshness.RecordResult.TokenRejected;
 import dev.tidemark.freshness.TokenVerdict;
+import dev.tidemark.metadata.LinkConfig;
 import dev.tidemark.server.http.HttpException;
+import dev.tidemark.server.http.LocalBroker;
 import dev.tidemark.server.http.Parameters;
 import java.util.List;
 import java.util.Locale;
@@ -35,9 +37,16 @@ record ReadRequest(
     SCHEMA
   }
 
-  static ReadRequest parse(Parameters parameters, BrokerConfig config) {
+  static ReadRequest parse(Parameters parameters, LocalBroker local) {
+    BrokerConfig config = local.config();
     TopicPartition partition = parameters.partition();
-    String level = level(parameters, config.get(SupportedConfigs.TIDEMARK_HTTP_READ_CONSISTENCY));
+    // A mirror takes no writes, and must stay readable when its source is down.
+    String level =
+        level(
+            parameters,
+            LinkConfig.ofTopic(local.metadata(), partition.topic()).isMirror()
+                ? "eventual"
+                : config.get(SupportedConfigs.TIDEMARK_HTTP_READ_CONSISTENCY));
     String isolation =
         parameters.has("isolation")
             ? parameters.choice("isolation", "read_committed", "read_uncommitted")

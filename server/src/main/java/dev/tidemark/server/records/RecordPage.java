@@ -11,7 +11,11 @@ import org.jspecify.annotations.Nullable;
  * @param next the read that continues after it
  */
 record RecordPage(
-    HttpReply reply, boolean isEmpty, ReadRequest next, long lastStableOffset, long highWatermark) {
+    HttpReply reply, int count, ReadRequest next, long lastStableOffset, long highWatermark) {
+  boolean isEmpty() {
+    return count == 0;
+  }
+
   static RecordPage of(
       ReadRequest request, Served served, int brokerId, @Nullable SchemaDecoding decoding) {
     request.requireSameTopic(served.position());
@@ -34,7 +38,7 @@ record RecordPage(
     RecordsJson written = records[0];
     return new RecordPage(
         reply,
-        written.count() == 0,
+        written.count(),
         request.from(written.nextOffset(), written.position()),
         served.stable().lastStableOffset(),
         served.highWatermark());

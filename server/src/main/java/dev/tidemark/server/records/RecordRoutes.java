@@ -128,7 +128,7 @@ public final class RecordRoutes {
   }
 
   private CompletableFuture<HttpReply> read(HttpCall call, Parameters parameters) {
-    ReadRequest request = ReadRequest.parse(parameters, local.config());
+    ReadRequest request = ReadRequest.parse(parameters, local);
     int waitMs = parameters.number("wait-ms", 0, MAX_WAIT_MS, 0);
     if (waitMs > 0) {
       admitWaiting(call);
@@ -144,7 +144,7 @@ public final class RecordRoutes {
   }
 
   private CompletableFuture<HttpReply> stream(HttpCall call, Parameters parameters) {
-    ReadRequest request = ReadRequest.parse(parameters, local.config());
+    ReadRequest request = ReadRequest.parse(parameters, local);
     int durationMs = parameters.number("duration-ms", 1, MAX_STREAM_MS, MAX_STREAM_MS);
     admitWaiting(call);
     return new EventStream(

@@ -46,9 +46,12 @@ final class TransactionWait {
                 : CompletableFuture.completedFuture(page));
   }
 
-  private static boolean stopsBefore(long endOffset, RecordPage page) {
-    return page.lastStableOffset() < Math.min(endOffset, page.highWatermark())
-        && page.next().read().offset() >= page.lastStableOffset();
+  /** Whether only an open transaction keeps further records out of the page. */
+  private boolean stopsBefore(long endOffset, RecordPage page) {
+    long next = page.next().read().offset();
+    return page.count() < request.maxRecords()
+        && next >= page.lastStableOffset()
+        && next < Math.min(endOffset, page.highWatermark());
   }
 
   /** Transactions that have started after {@code endOffset} are not awaited. */

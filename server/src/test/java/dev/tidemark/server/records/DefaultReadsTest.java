@@ -60,6 +60,14 @@ class DefaultReadsTest extends HttpCluster {
           .isEqualTo("OPEN_TRANSACTION");
       assertThat(values(url + "?offset=1&isolation=read_committed")).isEmpty();
 
+      assertThat(values(url + "?offset=3&timeout-ms=300")).as("at the end").isEmpty();
+      assertThat(values(url + "?max-records=1&timeout-ms=60000"))
+          .as("full")
+          .containsExactly("before");
+      assertThat(get(url + "?isolation=read_committed", 200).get("lastStableOffset").asLong())
+          .as("the transaction has not timed out meanwhile")
+          .isOne();
+
       var waiting = new FutureTask<>(() -> values(url + "?timeout-ms=50000"));
       new Thread(waiting).start();
       producer.abortTransaction();
