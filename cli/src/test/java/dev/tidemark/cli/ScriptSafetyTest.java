@@ -130,6 +130,8 @@ class ScriptSafetyTest {
           .contains(waits, ended);
       assertThat(ok("consume held --share-group held --timeout-ms 4000").err())
           .contains(waits, ended);
+      assertThat(ok("consume held -e").err()).as("starts behind it").doesNotContain(ended);
+      assertThat(ok("consume held --from-time 2999-01-01T00:00Z -e").err()).doesNotContain(ended);
       assertThat(ok("consume held --offset 1 -e").out()).isEmpty();
       assertThat(ok("consume held --from-beginning -e --isolation-level read_uncommitted").err())
           .doesNotContain("transaction");

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.TopicPartition;
@@ -85,15 +86,21 @@ final class StartOptions {
     } else if (last != null) {
       starts.putAll(LastRecords.startOffsets(consumer, partitions, last.intValue()));
     } else if (fromTime != null) {
-      starts.putAll(offsetsAt(consumer, partitions, fromTime.toEpochMilli()));
+      long timeMs = fromTime.toEpochMilli();
+      starts.putAll(offsetsAt(consumer, partitions, timeMs));
+      transactions
+          .startsBehindOpen(OffsetSpec.forTimestamp(timeMs))
+          .forEach((partition, start) -> starts.merge(partition, start, Math::max));
+    } else if (needsPosition && !fromBeginning) {
+      starts.putAll(transactions.startsBehindOpen(OffsetSpec.latest()));
     }
     consumer.assign(partitions);
-    starts.forEach(consumer::seek);
     if (needsPosition && fromBeginning) {
       consumer.seekToBeginning(partitions);
     } else if (needsPosition && !seeks()) {
       consumer.seekToEnd(partitions);
     }
+    starts.forEach(consumer::seek);
   }
 
   /** The consumer would silently reset an offset that is out of range. */

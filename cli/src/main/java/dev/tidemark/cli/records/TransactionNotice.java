@@ -148,6 +148,22 @@ final class TransactionNotice implements AutoCloseable {
     System.err.println(text + "; see 'tidemark transaction list', or " + remedy + ".");
   }
 
+  /**
+   * The starts that a consumer cannot look up, since it sees no offset behind an open transaction.
+   *
+   * @param spec the latest offset, or a time
+   */
+  Map<TopicPartition, Long> startsBehindOpen(OffsetSpec spec) {
+    Map<TopicPartition, Open> open = atStart.join();
+    Map<TopicPartition, Long> found = offsets(open.keySet(), spec, IsolationLevel.READ_UNCOMMITTED);
+    Map<TopicPartition, Long> starts = new HashMap<>();
+    open.forEach((partition, one) -> {
+      long offset = found.getOrDefault(partition, one.startOffset);
+      starts.put(partition, offset < 0 ? one.highWatermark : offset);
+    });
+    return starts;
+  }
+
   /** Returns null if the partition has no open transaction. */
   @Nullable Open openIn(TopicPartition partition) {
     return find().get(partition);
@@ -167,13 +183,18 @@ final class TransactionNotice implements AutoCloseable {
     return open;
   }
 
-  /** Leaves out the partitions that fail, which the command's own read reports. */
   private Map<TopicPartition, Long> endOffsets(IsolationLevel level) {
+    return offsets(partitions, OffsetSpec.latest(), level);
+  }
+
+  /** Leaves out the partitions that fail, which the command's own read reports. */
+  private Map<TopicPartition, Long> offsets(
+      Collection<TopicPartition> wanted, OffsetSpec spec, IsolationLevel level) {
     Map<TopicPartition, OffsetSpec> request = new HashMap<>();
-    partitions.forEach(partition -> request.put(partition, OffsetSpec.latest()));
+    wanted.forEach(partition -> request.put(partition, spec));
     var result = admin.listOffsets(request, new ListOffsetsOptions(level).timeoutMs(TIMEOUT_MS));
     Map<TopicPartition, Long> ends = new HashMap<>();
-    for (TopicPartition partition : partitions) {
+    for (TopicPartition partition : wanted) {
       result
           .partitionResult(partition)
           .toCompletionStage()
