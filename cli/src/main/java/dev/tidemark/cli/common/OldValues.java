@@ -37,7 +37,10 @@ public record OldValues(List<String> lines) {
               .filter(one -> one != null && one.value() != null)
               .map(one ->
                   "%s was %s%s."
-                      .formatted(one.name(), one.value(), one.isDefault() ? " by default" : ""))
+                      .formatted(
+                          one.name(),
+                          one.value().isEmpty() ? "empty" : one.value(),
+                          one.isDefault() ? " by default" : ""))
               .toList());
     } catch (CommandException e) {
       return UNKNOWN;

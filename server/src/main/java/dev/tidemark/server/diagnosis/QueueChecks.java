@@ -16,8 +16,7 @@ final class QueueChecks {
             remedy(stuck),
             "tidemark consume %s --partition %d --offset %d --max-messages 1"
                 .formatted(stuck.topic(), stuck.partition(), stuck.offset()))
-        .in(stuck.topic())
-        .grouped();
+        .in(stuck.topic());
   }
 
   private static String problem(StuckRecords stuck) {
