@@ -5,15 +5,15 @@ import java.util.List;
 
 /**
  * What the applications go through. They must resume after {@link #inject}, before {@link #repair}.
- * The first of the {@code nodes} leads all logs and coordinates all groups, and the last is the
- * active controller.
+ * The first of the {@code nodes} leads all logs, coordinates all groups and is the first bootstrap
+ * server. The last is the active controller, until the faults that end the quorum.
  */
 enum Fault {
   KILL("Kill"),
-  /** A node is stopped for maintenance, a second dies, and only the first returns. */
-  TWO_FAILURES("Two failures"),
   /** A node loses its links to the other nodes. Clients still reach it. */
   CUT("Cut"),
+  /** A node is stopped for maintenance, a second dies, and only the first returns. */
+  TWO_FAILURES("Two failures"),
   /** All nodes are killed and started again. */
   RESTART("Restart");
 

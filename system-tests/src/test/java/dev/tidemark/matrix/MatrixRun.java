@@ -1,5 +1,6 @@
 package dev.tidemark.matrix;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.matrix.Results.Cell;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
@@ -32,6 +34,9 @@ final class MatrixRun implements AutoCloseable {
 
   private final Traffic traffic;
 
+  /** In the order that {@link Fault} describes. */
+  private final List<Integer> nodes;
+
   private interface Condition {
     boolean holdsFor(Application application) throws Exception;
   }
@@ -42,6 +47,8 @@ final class MatrixRun implements AutoCloseable {
     this.logs = logs;
     this.selection = selection;
     this.results = results;
+    this.nodes = cluster.controllerLast();
+    String servers = nodes.stream().map(cluster.links()::clients).collect(joining(","));
     Map<Integer, List<Integer>> replicas = new HashMap<>();
     Traffic.PARTITIONS.forEach(index -> replicas.put(index, Cluster.replicasLedBy(index + 1)));
     Map<Client, ProcessBuilder> drivers = new EnumMap<>(Client.class);
@@ -53,8 +60,7 @@ final class MatrixRun implements AutoCloseable {
       Client client = driver.getKey();
       Path errors = output.resolve(client.name() + ".log");
       applications.add(
-          new Application(
-              client, driver.getValue(), cluster.bootstrap(), selection.topics(), errors));
+          new Application(client, driver.getValue(), servers, selection.topics(), errors));
     }
     active.addAll(applications);
     traffic = new Traffic(applications);
@@ -79,15 +85,14 @@ final class MatrixRun implements AutoCloseable {
   void goThroughFaults() throws Exception {
     applications.stream().filter(one -> !active.contains(one)).forEach(Application::close);
     traffic.setPaused(false);
-    List<Integer> nodes = settle();
+    settle();
     for (Fault fault : selection.faults()) {
-      nodes = goThrough(fault, nodes);
+      goThrough(fault);
     }
     traffic.setPaused(true);
   }
 
-  /** Returns the nodes for the next fault. */
-  private List<Integer> goThrough(Fault fault, List<Integer> nodes) throws Exception {
+  private void goThrough(Fault fault) throws Exception {
     List<OwnTopic> ownTopics = new ArrayList<>();
     for (Application application : active) {
       ownTopics.add(new OwnTopic(application, committed(application)));
@@ -95,7 +100,7 @@ final class MatrixRun implements AutoCloseable {
     fault.inject(cluster, nodes, traffic);
     awaitResumption(fault);
     fault.repair(cluster, nodes);
-    List<Integer> next = settle();
+    settle();
     logs.appendTails();
     for (OwnTopic topic : ownTopics) {
       topic.inspect(cluster);
@@ -118,14 +123,16 @@ final class MatrixRun implements AutoCloseable {
     for (Application application : Problem.without(applications, active)) {
       results.add(new Cell(application.client(), fault), Optional.of(givenUp(application)));
     }
-    return next;
   }
 
   private void awaitResumption(Fault fault) throws Exception {
     Traffic.Mark mark = traffic.mark();
-    // The nodes' startup must not use up the clients' time.
-    var _ = await(_ -> active.stream().anyMatch(one -> Resumption.of(one, mark).isComplete()));
-    List<Application> late = await(application -> Resumption.of(application, mark).isComplete());
+    Predicate<Application> resumed = application -> Resumption.of(application, mark).isComplete();
+    // The time limit starts again with the first client, so that the nodes' startup does not count.
+    List<Application> late = await(_ -> active.stream().anyMatch(resumed));
+    if (active.stream().anyMatch(resumed)) {
+      late = await(resumed::test);
+    }
     for (Application application : active) {
       Cell cell = new Cell(application.client(), fault);
       results.add(cell, Resumption.of(application, mark));
@@ -140,11 +147,10 @@ final class MatrixRun implements AutoCloseable {
   }
 
   /**
-   * Moves the leaders to the next fault's first node, and waits until each group has committed a
-   * later record. Before that, a consumer may have yet to notice that its session has expired.
+   * Moves the leaders to the first node, and waits until each group has committed a later record.
+   * Before that, a consumer may have yet to notice that its session has expired.
    */
-  private List<Integer> settle() throws Exception {
-    List<Integer> nodes = cluster.controllerLast();
+  private void settle() throws Exception {
     List<String> topics = new ArrayList<>(logs.topics());
     topics.add(Topic.GROUP_METADATA_TOPIC_NAME);
     cluster.lead(nodes.getFirst(), topics);
@@ -159,7 +165,6 @@ final class MatrixRun implements AutoCloseable {
           .filter(entry -> mark.covers(entry.key(), entry.partition()))
           .anyMatch(entry -> entry.isBelow(committed, topic));
     });
-    return nodes;
   }
 
   private boolean hasFinishedLogs(Application application) throws Exception {
