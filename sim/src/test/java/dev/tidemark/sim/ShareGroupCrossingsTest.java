@@ -192,12 +192,12 @@ class ShareGroupCrossingsTest extends ShareGroupFixture {
         List.of(1),
         "errors.deadletterqueue.group.enable",
         "true",
-        "cleanup.policy",
-        "compact");
+        "max.message.bytes",
+        "2000");
     configure("errors.deadletterqueue.topic.name", "dlq.t");
     configure("errors.deadletterqueue.copy.record.enable", true);
     SimpleRecord[] records = records(5, i -> "k" + i);
-    records[2] = new SimpleRecord(1L, new byte[3]); // a compacted topic needs a key
+    records[2] = new SimpleRecord(1L, new byte[3_000]);
     cluster.produceAll(1, "t", MemoryRecords.withRecords(Compression.NONE, records));
     ShareClient a = member("a");
     next(a, 1);
