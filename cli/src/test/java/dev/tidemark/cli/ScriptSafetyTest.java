@@ -2,8 +2,10 @@ package dev.tidemark.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.tidemark.cli.common.DurationConverter;
 import dev.tidemark.cli.common.TimeConverter;
+import dev.tidemark.cli.health.PrintedRemedies;
 import dev.tidemark.config.ConfigDefinition;
 import dev.tidemark.server.node.BrokerProcess;
 import dev.tidemark.testing.Await;
@@ -163,10 +165,12 @@ class ScriptSafetyTest {
           });
     }
 
-    String show = "consume failing --partition 0 --offset 1 --max-messages 1";
-    assertThat(run("", "doctor --format json").out())
-        .contains("stuck-record", "Share group crew has not finished offset 1 in", show);
-    assertThat(ok(show).out()).isEqualTo("bad\n");
+    assertThat(run("", "doctor").out()).contains("Share group crew has not finished offset 1 in");
+    var remedies =
+        new PrintedRemedies(
+            () -> new ObjectMapper().readTree(run("", PrintedRemedies.DOCTOR).out()));
+    assertThat(remedies.follow("stuck-record", "consume").requireSuccess().out())
+        .isEqualTo("bad\n");
   }
 
   @Test
