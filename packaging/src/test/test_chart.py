@@ -240,6 +240,7 @@ class ChartTest(unittest.TestCase):
         (subject,) = release["RoleBinding"]["subjects"]
         self.assertEqual(subject["name"], release["ServiceAccount"]["metadata"]["name"])
         self.assertEqual(subject["name"], pod["serviceAccountName"])
+        self.assertEqual(subject["name"], pod["serviceAccount"])
         self.assertFalse(pod["automountServiceAccountToken"])
         self.assertNotIn("/etc/tidemark/api", str(pod["containers"]))
 

@@ -30,6 +30,8 @@ spec:
       terminationGracePeriodSeconds: 120
       {{- include "tidemark.pod" . | nindent 6 }}
       serviceAccountName: {{ include "tidemark.serviceAccount" . | quote }}
+      # Kubernetes copies the name here, and back. Unless Helm owns both, a rollback keeps an account that it has deleted.
+      serviceAccount: {{ include "tidemark.serviceAccount" . | quote }}
       {{- $spread := .Values.topologySpreadConstraints }}
       {{- if and (not $spread) .Values.rack.nodeLabel }}
       {{- $spread = list (dict "topologyKey" .Values.rack.nodeLabel "whenUnsatisfiable" "ScheduleAnyway") }}
