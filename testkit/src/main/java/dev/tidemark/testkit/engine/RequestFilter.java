@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.AlterPartitionRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
@@ -16,6 +17,7 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Removes fetch offsets and ISR changes from this node's requests while a {@link ReplicationHold}
@@ -93,20 +95,32 @@ final class RequestFilter {
         topic.partitions().forEach(one -> withheld.remove(new PartitionId(topic.topicId(), one)));
       }
       for (FetchTopic topic : fetch.topics()) {
-        topic
-            .partitions()
-            .removeIf(one -> keep(new PartitionId(topic.topicId(), one.partition()), one));
+        topic.setPartitions(
+            topic.partitions().stream()
+                .flatMap(one ->
+                    Stream.ofNullable(
+                        passed(new PartitionId(topic.topicId(), one.partition()), one)))
+                .toList());
       }
       fetch.topics().removeIf(topic -> topic.partitions().isEmpty());
     }
 
-    private boolean keep(PartitionId key, FetchPartition position) {
-      if (countHolds(holdsOf(key, position))) {
-        withheld.put(key, position);
-        return true;
+    /** Returns what the leader gets in place of a position, if anything. */
+    private @Nullable FetchPartition passed(PartitionId key, FetchPartition position) {
+      List<ReplicationHold> matching = holdsOf(key, position);
+      if (!countHolds(matching)) {
+        withheld.remove(key);
+        return position;
       }
-      withheld.remove(key);
-      return false;
+      // The session may lack the partition: it is new, or the follower has paused while it synced.
+      long heldOffset =
+          matching.stream()
+              .mapToLong(one -> ((ReplicationHold.OfHighWatermark) one).endOffset())
+              .min()
+              .orElseThrow();
+      return withheld.put(key, position) == null
+          ? position.duplicate().setFetchOffset(heldOffset)
+          : null;
     }
 
     private void putBack(FetchRequestData fetch) {
