@@ -46,6 +46,7 @@ final class Masking {
 
   private final Map<String, Map<String, Integer>> ids = new HashMap<>();
   private final Map<String, String> topics = new HashMap<>();
+  private boolean hasProducerId;
 
   /** Masks one broker's responses. They must be in order, because ids are numbered. */
   static Map<String, JsonNode> mask(Map<String, JsonNode> answers) {
@@ -106,6 +107,10 @@ final class Masking {
     }
     if (field.equals("topicId")) {
       return TextNode.valueOf(topics.getOrDefault(text, text));
+    }
+    if (field.equals("producerId") && !hasProducerId && value.asLong() >= 0) {
+      hasProducerId = true; // Kafka's is 0, which is also the field's default in an error
+      return TextNode.valueOf("<first producerId>");
     }
     if (IDS.contains(field)) {
       return NO_IDS.contains(text)
