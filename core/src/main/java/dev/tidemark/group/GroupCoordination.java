@@ -20,6 +20,7 @@ import java.util.function.LongUnaryOperator;
 import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -78,6 +79,7 @@ public final class GroupCoordination implements MetadataListener {
   private final int nodeId;
   private final GroupHeapUsage heapUsage;
   private final AddedPartitions added;
+  private final ShareGroupAges shareAges;
   private final OffsetRetention retention;
   private final Map<String, String> properties;
   private final ToIntFunction<String> maxMessageBytes;
@@ -119,7 +121,8 @@ public final class GroupCoordination implements MetadataListener {
             view,
             Boolean.parseBoolean(
                 properties.getOrDefault(GroupConfigs.READ_ADDED_PARTITIONS, "true").strip()));
-    this.heapUsage = new GroupHeapUsage(shard.clock(), maxHeapBytes, added);
+    this.shareAges = new ShareGroupAges(shard.clock());
+    this.heapUsage = new GroupHeapUsage(shard.clock(), maxHeapBytes, added, shareAges);
     this.retention = new OffsetRetention(shard, heapUsage::isShort);
     this.partitions = partitions;
     this.view = view;
@@ -232,11 +235,19 @@ public final class GroupCoordination implements MetadataListener {
   /** Throws a retriable error if the group is new and the client has no share of the heap left. */
   public void checkCapacityFor(String groupId, String client) {
     if (keepsOffsets() && heapUsage.isShortFor(groupId)) {
-      retention.makeRoom(() ->
-          CompletableFuture.allOf(
-              led.all().stream().map(lazy.get()::expireOffsets).toArray(CompletableFuture[]::new)));
+      retention.makeRoom(this::expireUnused);
     }
     heapUsage.checkCapacityFor(groupId, client);
+  }
+
+  private CompletableFuture<?> expireUnused() {
+    ShardGroupCoordinator current = lazy.get();
+    return CompletableFuture.allOf(
+        Stream.concat(
+                led.all().stream().map(current::expireOffsets),
+                shareAges.olderThan(retention.retentionMs()).stream()
+                    .map(current::deleteShareGroup))
+            .toArray(CompletableFuture[]::new));
   }
 
   /** Whether offsets last as long as their topic. */

@@ -50,6 +50,7 @@ final class GroupHeapUsage {
   private final Clock clock;
   private final ClientBudget budget;
   private final AddedPartitions added;
+  private final ShareGroupAges shareAges;
   private final Map<String, Map<String, TopicOffsets>> groups = new HashMap<>();
 
   /** The size of a Streams group's topology, or of a share group's partitions. */
@@ -72,18 +73,20 @@ final class GroupHeapUsage {
     }
   }
 
-  GroupHeapUsage(Clock clock, long maxBytes, AddedPartitions added) {
+  GroupHeapUsage(Clock clock, long maxBytes, AddedPartitions added, ShareGroupAges shareAges) {
     this.added = added;
+    this.shareAges = shareAges;
     this.clock = clock;
     this.budget = new ClientBudget(maxBytes);
   }
 
-  /** Returns Kafka's serde, extended to count every record and to track added partitions. */
+  /** Returns Kafka's serde, extended to count every record and to fill in our private fields. */
   GroupCoordinatorRecordSerde countingSerde() {
     return new GroupCoordinatorRecordSerde() {
       @Override
       public byte[] serializeKey(CoordinatorRecord record) {
         Detour.onShard(() -> count(record));
+        shareAges.onRecord(record);
         if (record.key() instanceof OffsetCommitKey key
             && record.value() != null
             && record.value().message() instanceof OffsetCommitValue value) {
@@ -95,6 +98,7 @@ final class GroupHeapUsage {
       @Override
       public CoordinatorRecord deserialize(ByteBuffer key, @Nullable ByteBuffer value) {
         CoordinatorRecord record = super.deserialize(key, value);
+        shareAges.onRecord(record);
         Detour.onShard(() -> {
           count(record);
           if (record.key() instanceof OffsetCommitKey offset
@@ -145,6 +149,7 @@ final class GroupHeapUsage {
   void removeIf(Predicate<String> unloaded) {
     groups.keySet().stream().filter(unloaded).toList().forEach(this::remove);
     added.forgetGroups(unloaded);
+    shareAges.forgetGroups(unloaded);
   }
 
   private void count(CoordinatorRecord record) {

@@ -9,10 +9,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How long unused offsets stay if {@code offsets.retention.minutes} is not set: for ever, until the
- * groups near their share of the heap. The retention is then lowered in steps, so that the oldest
- * go first, and only until there is room. It is never shorter than Kafka's. Owned by the data
- * shard.
+ * How long unused offsets and share groups stay if {@code offsets.retention.minutes} is not set:
+ * for ever, until the groups near their share of the heap. The retention is then lowered in steps,
+ * so that the oldest go first, and only until there is room. It is never shorter than Kafka's.
+ * Owned by the data shard.
  */
 final class OffsetRetention {
   private static final Logger LOG = LoggerFactory.getLogger(OffsetRetention.class);
@@ -56,7 +56,7 @@ final class OffsetRetention {
             shard.execute(() -> apply(Math.max(SHORTEST_MS, nextMs / 4 * 3), expire));
           } else {
             LOG.warn(
-                "Groups have nearly filled their share of the heap, so any offsets that were unused for over {} days have expired. Delete unused groups, or raise -Xmx in TIDEMARK_HEAP_OPTS.",
+                "Groups have nearly filled their share of the heap, so any offsets and share groups that were unused for over {} days have expired. Delete unused groups, or raise -Xmx in TIDEMARK_HEAP_OPTS.",
                 TimeUnit.MILLISECONDS.toDays(nextMs));
             shard.timers().schedule(PAUSE_MS, () -> isLowering = false);
           }

@@ -417,6 +417,12 @@ public enum PrivateField {
       "OffsetCommitValue",
       "int64",
       "The topic's partitions from this index on were added after the group began to read it."),
+  CHANGED_AT(
+      10_221,
+      Release.SIXTH,
+      "ShareGroupMetadataValue ShareGroupStatePartitionMetadataValue",
+      "int64",
+      "The wall time of the record, by which an abandoned share group expires."),
   SOFTWARE_VERSION(
       10_200,
       Release.THIRD,

@@ -23,6 +23,8 @@ import org.apache.kafka.common.protocol.types.BoundField;
 import org.apache.kafka.common.protocol.types.Schema;
 import org.apache.kafka.common.protocol.types.TaggedFields;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitValue;
+import org.apache.kafka.coordinator.group.generated.ShareGroupMetadataValue;
+import org.apache.kafka.coordinator.group.generated.ShareGroupStatePartitionMetadataValue;
 import org.apache.kafka.coordinator.share.generated.ShareSnapshotValue;
 import org.apache.kafka.coordinator.share.generated.ShareUpdateValue;
 import org.apache.kafka.coordinator.transaction.generated.TransactionLogValue;
@@ -101,6 +103,7 @@ class PrivateFieldTest {
             ELECTION_TARGET 10080 SECOND
             FILTERED 10100 THIRD
             KNOWN_PARTITIONS 10220 SIXTH
+            CHANGED_AT 10221 SIXTH
             SOFTWARE_VERSION 10200 THIRD
             PRINCIPAL 10201 THIRD
             """
@@ -153,6 +156,11 @@ class PrivateFieldTest {
     }
     collectTags("TransactionLogValue", TransactionLogValue.SCHEMAS, kafka);
     collectTags("OffsetCommitValue", OffsetCommitValue.SCHEMAS, kafka);
+    collectTags("ShareGroupMetadataValue", ShareGroupMetadataValue.SCHEMAS, kafka);
+    collectTags(
+        "ShareGroupStatePartitionMetadataValue",
+        ShareGroupStatePartitionMetadataValue.SCHEMAS,
+        kafka);
     collectTags("ShareSnapshotValue", ShareSnapshotValue.SCHEMAS, kafka);
     collectTags("ShareUpdateValue", ShareUpdateValue.SCHEMAS, kafka);
     collectTags("LeaderChangeMessage", LeaderChangeMessage.SCHEMAS, kafka);

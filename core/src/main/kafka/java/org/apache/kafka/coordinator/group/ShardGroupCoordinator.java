@@ -63,6 +63,9 @@ public final class ShardGroupCoordinator {
    */
   public static final int SUBSCRIPTION_EPOCH = -1;
 
+  /** The key of Kafka's periodic expiry, and the name of {@link #expireOffsets}. */
+  public static final String EXPIRATION = GroupCoordinatorShard.GROUP_EXPIRATION_KEY;
+
   private static final Logger LOG = LoggerFactory.getLogger(ShardGroupCoordinator.class);
 
   private final ShareAwareService service;
@@ -254,6 +257,12 @@ public final class ShardGroupCoordinator {
         });
   }
 
+  /** Deletes a share group unless it has members. */
+  @SuppressWarnings("NullAway") // Kafka does not use the context
+  public CompletableFuture<?> deleteShareGroup(String groupId) {
+    return service.deleteGroups(null, List.of(groupId), BufferSupplier.NO_CACHING);
+  }
+
   /** The partitions that a share group's members may be assigned, as committed. */
   public CompletableFuture<Map<Uuid, Set<Integer>>> initializedSharePartitions(String groupId) {
     return service.initializedSharePartitions(groupId);
@@ -320,7 +329,7 @@ public final class ShardGroupCoordinator {
   /** Deletes the offsets of one partition that are past their retention, and groups without any. */
   public CompletableFuture<Void> expireOffsets(TopicPartition partition) {
     return runtime.scheduleWriteOperation(
-        "expire-offsets", partition, GroupCoordinatorShard::cleanupGroupMetadata);
+        EXPIRATION, partition, GroupCoordinatorShard::cleanupGroupMetadata);
   }
 
   private static Errors deletionError(List<String> groupIds, Throwable failure) {
