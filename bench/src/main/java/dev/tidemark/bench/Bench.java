@@ -46,7 +46,6 @@ public final class Bench implements Callable<Integer> {
 
   CommandLine commandLine() {
     return new CommandLine(this)
-        .addSubcommand(Scripts.commandLine())
         .setExecutionExceptionHandler((error, command, parsed) -> {
           if (!(error instanceof IOException)) {
             throw error;
