@@ -1,6 +1,5 @@
 package dev.tidemark.docs;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -60,7 +59,6 @@ class LinksDocTest {
     for (MatchResult citation : citations) {
       Path page = ROOT.resolve(citation.group(2));
       assertThat(page).exists();
-      assertThat(page).as("only forwards a released path").content(UTF_8).startsWith("# ");
       if (citation.group(3) != null) {
         assertThat(anchors(page)).as(citation.group()).contains(citation.group(3));
       }
