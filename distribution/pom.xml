@@ -69,7 +69,6 @@
                 <argument>${project.build.directory}/dist</argument>
                 <argument>${project.build.directory}/built</argument>
                 <argument>${project.build.directory}/sbom</argument>
-                <argument>${project.basedir}/../server/target/dist</argument>
               </arguments>
             </configuration>
           </execution>
@@ -96,21 +95,6 @@
                 <argument>${project.basedir}/src/main/assembly/pack.sh</argument>
                 <argument>${project.build.directory}</argument>
                 <argument>${project.version}</argument>
-              </arguments>
-            </configuration>
-          </execution>
-          <!-- Releases up to b2ce1a1 documented server/target as the place of both, and scripts may rely on it. -->
-          <execution>
-            <id>link-from-server</id>
-            <phase>package</phase>
-            <goals><goal>exec</goal></goals>
-            <configuration>
-              <executable>ln</executable>
-              <arguments>
-                <argument>-sf</argument>
-                <argument>../../distribution/target/dist</argument>
-                <argument>../../distribution/target/tidemark-${project.version}.tar.gz</argument>
-                <argument>${project.basedir}/../server/target</argument>
               </arguments>
             </configuration>
           </execution>

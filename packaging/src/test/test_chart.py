@@ -56,7 +56,6 @@ class ChartTest(unittest.TestCase):
 
     def test_values_that_would_open_or_break_the_cluster_are_rejected(self) -> None:
         for values, message in (
-            ({"clusterId": "", "image": {"tag": "0.2.0"}}, "random-uuid"),
             ({"podLabels": {"app.kubernetes.io/name": "x"}}, "from podLabels"),
             ({"fullnameOverride": "My_Log"}, "My_Log"),
             ({"hooks": {"throttle": "fast"}}, "fast"),
@@ -202,13 +201,6 @@ class ChartTest(unittest.TestCase):
         config = release["ConfigMap"]["data"]["a-tidemark-0.properties"]
         self.assertIn("tidemark.remote.credentials=web-identity\n", config)
         self.assertNotIn("key.file", config)
-
-    def test_an_old_image_gets_no_hooks_and_the_probe_that_it_has(self) -> None:
-        for tag, path in (("0.2.0", "/readyz"), ("", "/syncz"), ("0.20.0", "/syncz")):
-            release = render(image={"tag": tag})
-            (node,) = release["StatefulSet"]["spec"]["template"]["spec"]["containers"]
-            self.assertEqual(node["readinessProbe"]["httpGet"]["path"], path)
-            self.assertEqual("Job" in release, path == "/syncz")
 
     def test_no_pod_forms_a_cluster_with_bootstrap_off(self) -> None:
         files = render(clusterId="", bootstrap=False)["ConfigMap"]["data"]

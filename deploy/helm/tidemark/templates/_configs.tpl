@@ -108,7 +108,7 @@ bootstrap it joins instead, since only that gives a controller its vote.
 {{- define "tidemark.isFormatted" -}}
 {{- $root := first . }}
 {{- $isOnlyController := and (eq (last .) 0) (eq (int $root.Values.controllers) 1) }}
-{{- if and $root.Values.clusterId (or $root.Values.bootstrap $isOnlyController (include "tidemark.isOldImage" $root)) }}true{{ end }}
+{{- if and $root.Values.clusterId (or $root.Values.bootstrap $isOnlyController) }}true{{ end }}
 {{- end }}
 
 {{/* Commands in pods and Jobs connect as a node does. */}}

@@ -14,11 +14,6 @@ app.kubernetes.io/name: tidemark-hook
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 
-{{/* Not empty for a release that has no /syncz, and cannot form, balance or retire. */}}
-{{- define "tidemark.isOldImage" -}}
-{{- regexFind `^v?0\.[12]\.` (.Values.image.tag | default "") }}
-{{- end }}
-
 {{- define "tidemark.labels" -}}
 {{ include "tidemark.selector" . }}
 app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}

@@ -1,8 +1,5 @@
 {{/* Rejects values that would open or break the cluster. files/check.sh does what needs the image. */}}
 {{- define "tidemark.validate" -}}
-{{- if and (not .Values.clusterId) (include "tidemark.isOldImage" .) }}
-{{- fail "an image before 0.3 needs clusterId; set it to the output of 'tidemark random-uuid'" }}
-{{- end }}
 {{- if and (not .Values.clusterId) (lt (min .Values.replicas .Values.controllers) 2) }}
 {{- fail "a single controller cannot tell a new volume from a lost one; set trial=true, or for a new cluster controllers=1, bootstrap=true, and clusterId to the output of 'tidemark random-uuid'" }}
 {{- end }}

@@ -1,5 +1,5 @@
 {{- include "tidemark.values" . }}
-{{- if and (dig "enabled" true .Values.hooks) (not (include "tidemark.isOldImage" .)) }}
+{{- if dig "enabled" true .Values.hooks }}
 {{- $env := list }}
 {{- range $name, $value := dict
   "REPLICAS" .Values.replicas

@@ -124,7 +124,7 @@ spec:
             failureThreshold: 6
           # Rolling updates and the disruption budget wait for this one.
           readinessProbe:
-            httpGet: { path: {{ if include "tidemark.isOldImage" . }}/readyz{{ else }}/syncz{{ end }}, port: http, scheme: {{ $scheme }} }
+            httpGet: { path: /syncz, port: http, scheme: {{ $scheme }} }
             periodSeconds: 5
             timeoutSeconds: 6
       volumes:
