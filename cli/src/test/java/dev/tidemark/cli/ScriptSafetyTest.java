@@ -73,7 +73,7 @@ class ScriptSafetyTest {
     }
     assertThat(ok(reset + "@" + hourAgoMs).json().toString())
         .contains("\"newOffset\":0,\"oldOffset\":4");
-    assertThat(ok(reset + "2999-01-01T00:00Z").err()).contains("in the future");
+    run("", reset + "2999-01-01T00:00Z").requireRejected(2, "in the future", "latest");
   }
 
   @Test

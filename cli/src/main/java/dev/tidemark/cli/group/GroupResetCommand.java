@@ -140,9 +140,8 @@ final class GroupResetCommand extends AdminCommand {
               .formatted(to));
     }
     if (position.isInFuture()) {
-      notes.add(
-          "Warning: %s is in the future, so the group skips the records that it has not read."
-              .formatted(to));
+      throw CommandException.usage(
+          "--to " + to + " is in the future; to skip all records, give --to latest");
     }
   }
 

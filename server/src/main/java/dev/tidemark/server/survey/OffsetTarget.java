@@ -9,10 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param offset may lie outside the log, which spans {@code earliest} to {@code latest}
  */
 public record OffsetTarget(TopicPartition partition, long offset, long earliest, long latest) {
-  /**
-   * Whether a reset to this time would skip every record, which is rarely meant. The console
-   * rejects it, while the command warns, as scripts may rely on it.
-   */
+  /** Whether a reset to this time would skip every record, which is rarely meant. */
   public static boolean isInFuture(long timeMs) {
     return timeMs > System.currentTimeMillis();
   }
