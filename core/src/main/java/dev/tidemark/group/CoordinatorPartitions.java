@@ -34,8 +34,7 @@ import org.slf4j.LoggerFactory;
  * leadership, and reloads one whose state in memory may be wrong. Owned by the data shard.
  */
 final class CoordinatorPartitions {
-  // Differs from the class name, because logger names must stay the same across releases.
-  private static final Logger LOG = LoggerFactory.getLogger(GroupCoordination.class);
+  private static final Logger LOG = LoggerFactory.getLogger(CoordinatorPartitions.class);
   private static final long LOAD_RETRY_BACKOFF_MS = 5_000;
   private static final long ROLLBACK_DELAY_MS = 1_000;
 

@@ -7,8 +7,7 @@ import org.slf4j.LoggerFactory;
 
 /** Logs one summary for all offsets partitions that load concurrently. */
 final class LoadProgress {
-  // Differs from the class name, because logger names must stay the same across releases.
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.group.LoadCount");
+  private static final Logger LOG = LoggerFactory.getLogger(LoadProgress.class);
 
   private final Clock clock;
   private final String topic;

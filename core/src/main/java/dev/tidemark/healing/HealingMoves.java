@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /** Starts the moves of healing, and remembers the latest. Owned by the data shard. */
 final class HealingMoves {
-  private static final Logger LOG = LoggerFactory.getLogger(Healer.class);
+  private static final Logger LOG = LoggerFactory.getLogger(HealingMoves.class);
   private static final int MAX_ACTIONS = 20;
 
   private final Healer.Reassigner controller;

@@ -19,8 +19,7 @@ public final class FailureLogLimiter {
   /** The number of distinct failures that are logged per interval. */
   public static final int MAX_DISTINCT_FAILURES = 4;
 
-  // Differs from the class name, because logger names must stay the same across releases.
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.log.LogFaults");
+  private static final Logger LOG = LoggerFactory.getLogger(FailureLogLimiter.class);
 
   private final LogState state;
   private final List<String> logged = new ArrayList<>(1);

@@ -11,8 +11,7 @@ import org.slf4j.LoggerFactory;
  * closed. Owned by the log's shard.
  */
 final class LogActivity {
-  // Differs from the class name, because logger names must stay the same across releases.
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.log.LogUse");
+  private static final Logger LOG = LoggerFactory.getLogger(LogActivity.class);
 
   private final PartitionLog log;
   private final LogState state;

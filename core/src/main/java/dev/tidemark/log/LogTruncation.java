@@ -35,8 +35,7 @@ import org.slf4j.LoggerFactory;
  * no {@link PartitionLog} yet, and for an append, which does both itself.
  */
 public final class LogTruncation {
-  // Differs from the class name, because logger names must stay the same across releases.
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.log.Truncation");
+  private static final Logger LOG = LoggerFactory.getLogger(LogTruncation.class);
 
   private final PartitionLog log;
   private final LogState state;

@@ -20,8 +20,7 @@ import org.slf4j.LoggerFactory;
  * and the shard makes the new segment active. Nothing may be appended in between.
  */
 final class SegmentRoll {
-  // Differs from the class name, because logger names must stay the same across releases.
-  private static final Logger LOG = LoggerFactory.getLogger(LogState.class);
+  private static final Logger LOG = LoggerFactory.getLogger(SegmentRoll.class);
 
   private final LogState state;
   private final Directory dir;

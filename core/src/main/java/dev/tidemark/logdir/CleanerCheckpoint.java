@@ -25,8 +25,7 @@ import org.slf4j.LoggerFactory;
  * offset, and the CRC-32C of all that. All methods block.
  */
 final class CleanerCheckpoint {
-  private static final Logger LOG =
-      LoggerFactory.getLogger("dev.tidemark.maintenance.CleanerOffsets");
+  private static final Logger LOG = LoggerFactory.getLogger(CleanerCheckpoint.class);
 
   private static final String FILE = "tidemark-cleaner-checkpoint";
 

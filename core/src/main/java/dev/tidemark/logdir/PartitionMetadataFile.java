@@ -10,8 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /** Reads the topic id from a partition directory's {@code partition.metadata}. */
 final class PartitionMetadataFile {
-  // Differs from the class name, because logger names must stay the same across releases.
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.logdir.FoundTopicId");
+  private static final Logger LOG = LoggerFactory.getLogger(PartitionMetadataFile.class);
   static final String FILE = "partition.metadata";
   private static final String PREFIX = "topic_id: ";
 

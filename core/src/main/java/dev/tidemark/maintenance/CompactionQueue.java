@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * first, then by dirty ratio. A log that fails is skipped for a while. Owned by the data shard.
  */
 final class CompactionQueue {
-  private static final Logger LOG = LoggerFactory.getLogger(LogCleaner.class);
+  private static final Logger LOG = LoggerFactory.getLogger(CompactionQueue.class);
 
   private final Partitions partitions;
   private final MetadataView view;

@@ -61,8 +61,7 @@ import org.slf4j.LoggerFactory;
  * the controller listener.
  */
 final class ControlPlane {
-  // Differs from the class name, because logger names must stay the same across releases.
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.node.ControlSide");
+  private static final Logger LOG = LoggerFactory.getLogger(ControlPlane.class);
 
   /**
    * The delay before each check for a mismatched controller address; longer than an election takes.

@@ -47,8 +47,7 @@ import org.slf4j.LoggerFactory;
  * blocks on syncs.
  */
 final class RaftLogStore implements RaftLog {
-  // Differs from the class name, because logger names must stay the same across releases.
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.quorum.MetadataRaftLog");
+  private static final Logger LOG = LoggerFactory.getLogger(RaftLogStore.class);
 
   /** Large enough for the largest batch; longer ranges take several reads. */
   private static final int MAX_READ_BYTES = MetadataBatches.MAX_BYTES;

@@ -26,8 +26,7 @@ import org.slf4j.LoggerFactory;
  * operation.
  */
 public final class RecordAccess {
-  private static final Logger LOG =
-      LoggerFactory.getLogger("dev.tidemark.api.records.RecordAccess");
+  private static final Logger LOG = LoggerFactory.getLogger(RecordAccess.class);
 
   private final int nodeId;
   private final PartitionRouter router;

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * fetches. Stateless and created on demand, so that an idle partition takes no heap for it.
  */
 record FollowerCompaction(PartitionFollower follower, FollowerTruncation truncation) {
-  private static final Logger LOG = LoggerFactory.getLogger(PartitionFollower.class);
+  private static final Logger LOG = LoggerFactory.getLogger(FollowerCompaction.class);
   private static final long ADOPT_RETRY_MS = 1_000;
 
   /**

@@ -33,8 +33,7 @@ import org.slf4j.LoggerFactory;
  * metadata arrives.
  */
 final class IsrState {
-  // Differs from the class name, because logger names must stay the same across releases.
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.replica.InSyncSet");
+  private static final Logger LOG = LoggerFactory.getLogger(IsrState.class);
   private static final ReplicaProgress[] NO_FOLLOWERS = {};
 
   /** The backoff before resending a proposal whose outcome is unknown. */

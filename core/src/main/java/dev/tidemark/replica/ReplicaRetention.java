@@ -12,8 +12,7 @@ import org.slf4j.LoggerFactory;
  * docs/internals/decisions/0045-only-a-leader-deletes.md. Runs on the replica's shard.
  */
 public final class ReplicaRetention {
-  // Differs from the class name, because logger names must stay the same across releases.
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.maintenance.Maintenance");
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaRetention.class);
 
   private interface Deletion {
     /** Returns the number of deleted segments. */

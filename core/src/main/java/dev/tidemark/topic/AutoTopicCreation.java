@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * creation if that is quick, so a client's first record is written sooner. Owned by the data shard.
  */
 public final class AutoTopicCreation {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.api.AutoTopicCreation");
+  private static final Logger LOG = LoggerFactory.getLogger(AutoTopicCreation.class);
 
   /** The most topics that one request may auto-create. */
   public static final int MAX_TOPICS = 1000;

@@ -15,7 +15,7 @@ interface HostLookup {
     try {
       return InetAddress.getLocalHost().getCanonicalHostName();
     } catch (UnknownHostException e) {
-      LoggerFactory.getLogger("dev.tidemark.server.HostName")
+      LoggerFactory.getLogger(HostLookup.class)
           .warn(
               "Cannot resolve this machine's host name ({}); advertising localhost.",
               e.getMessage());

@@ -30,8 +30,7 @@ import org.slf4j.LoggerFactory;
  * listener prefers any name that the user has given this node.
  */
 public final class NodeAddresses {
-  // Differs from the class name, because logger names must stay the same across releases.
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.server.NodeNetwork");
+  private static final Logger LOG = LoggerFactory.getLogger(NodeAddresses.class);
   private static final String HOST_NAME = "this machine's name";
 
   private final BrokerConfig config;

@@ -73,7 +73,7 @@ class DynamicConfigsIT {
   void kafkasToolsShowLogLevelsAndTheQuorum() throws Exception {
     try (BrokerUnderTest broker = BrokerUnderTest.start(Installation.get().newDirectory("data"));
         Admin admin = admin(broker)) {
-      String logger = "dev.tidemark.partition.HostedLogs";
+      String logger = "dev.tidemark.partition.hosting.HostedLogs";
       config(broker, "--alter", "--add-config", logger + "=DEBUG");
       assertThat(get(admin, LOGGERS, logger).value()).isEqualTo("DEBUG");
       assertThat(config(broker, "--describe").out()).contains(logger + "=DEBUG", "root=WARN");

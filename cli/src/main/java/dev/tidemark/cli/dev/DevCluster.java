@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * topics get three replicas and a min ISR of 2, as in production.
  */
 public final class DevCluster {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.cli.DevCluster");
+  private static final Logger LOG = LoggerFactory.getLogger(DevCluster.class);
 
   /** Limited because each broker needs its own threads and memory. */
   static final int MAX_BROKERS = 9;

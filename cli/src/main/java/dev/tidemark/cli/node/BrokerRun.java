@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /** Runs the brokers of this process from startup until a signal or a fatal error. */
 public final class BrokerRun {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.cli.BrokerRun");
+  private static final Logger LOG = LoggerFactory.getLogger(BrokerRun.class);
 
   private final RunningNodes brokers;
   private final @Nullable EphemeralDirectory tempDir;

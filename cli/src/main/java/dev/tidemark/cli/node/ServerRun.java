@@ -28,7 +28,7 @@ public final class ServerRun {
   /** {@code scram} are the first users, in case the node forms a cluster. */
   static int run(ServerOptions options, List<String> scram) throws CommandException {
     ServerLogging.server();
-    Logger log = LoggerFactory.getLogger("dev.tidemark.cli.ServerRun");
+    Logger log = LoggerFactory.getLogger(ServerRun.class);
     NodeConfigs configs = configsWithLogDirs(options);
     configs.warnings().forEach(log::warn);
     BrokerRun broker;

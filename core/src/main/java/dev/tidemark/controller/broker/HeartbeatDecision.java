@@ -29,8 +29,7 @@ import org.slf4j.LoggerFactory;
  * move; it may stop once all other brokers know the new leaders.
  */
 public final class HeartbeatDecision {
-  private static final Logger LOG =
-      LoggerFactory.getLogger("dev.tidemark.controller.HeartbeatDecision");
+  private static final Logger LOG = LoggerFactory.getLogger(HeartbeatDecision.class);
 
   /** Bounds the record that a heartbeat can cause. */
   private static final int MAX_LOG_DIRS = 1_024;

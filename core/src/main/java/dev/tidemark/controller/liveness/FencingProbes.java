@@ -24,8 +24,7 @@ public final class FencingProbes {
   /** A dying process may close its listener after its connections and thousands of files. */
   private static final int FIRST_ATTEMPTS = 4;
 
-  private static final Logger LOG =
-      LoggerFactory.getLogger("dev.tidemark.controller.FencingProbes");
+  private static final Logger LOG = LoggerFactory.getLogger(FencingProbes.class);
 
   private final BrokerProbe probe;
   private final Timers timers;

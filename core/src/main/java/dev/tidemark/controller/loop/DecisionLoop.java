@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * arrival, on which fencing relies. Admin operations wait in an {@link AdminQueue}.
  */
 public final class DecisionLoop {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.controller.DecisionLoop");
+  private static final Logger LOG = LoggerFactory.getLogger(DecisionLoop.class);
 
   /** The limit on the queued requests of all brokers. */
   private static final int MAX_WAITING = 10_000;

@@ -35,9 +35,7 @@ import org.slf4j.LoggerFactory;
 
 /** Logs each committed metadata change that an operator may look for. */
 final class MetadataChangeLogger {
-  // Differs from the class name, because logger names must stay the same across releases.
-  private static final Logger LOG =
-      LoggerFactory.getLogger("dev.tidemark.controller.MetadataLines");
+  private static final Logger LOG = LoggerFactory.getLogger(MetadataChangeLogger.class);
 
   private static final int MAX_ACLS_ON_SHARD = 1_000;
 

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * the segments in its offset range are deleted and it is renamed.
  */
 public final class SwapFiles {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.log.SwapFiles");
+  private static final Logger LOG = LoggerFactory.getLogger(SwapFiles.class);
 
   private SwapFiles() {}
 

@@ -21,8 +21,7 @@ import org.slf4j.LoggerFactory;
  * @param snapshots the offsets of producer snapshots, ascending
  */
 public record PartitionFiles(List<Long> segments, List<Long> snapshots, boolean hasEpochs) {
-  // Differs from the class name, because logger names must stay the same across releases.
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.log.LogFolder");
+  private static final Logger LOG = LoggerFactory.getLogger(PartitionFiles.class);
   private static final List<String> INDEXES =
       List.of(FileNames.OFFSET_INDEX, FileNames.TIME_INDEX, FileNames.TXN_INDEX);
   private static final String TOPIC_ID = "topic_id: ";

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * can be repeated. Blocks.
  */
 public final class JournalReplay {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.log.JournalReplay");
+  private static final Logger LOG = LoggerFactory.getLogger(JournalReplay.class);
   private static final int MAX_BUFFERED_BYTES = 16 << 20;
 
   private final Directory logDir;

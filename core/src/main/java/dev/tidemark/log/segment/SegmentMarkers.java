@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * docs/internals/storage.md.
  */
 public final class SegmentMarkers {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.log.SegmentMarkers");
+  private static final Logger LOG = LoggerFactory.getLogger(SegmentMarkers.class);
 
   /** The segment exists, and its predecessor ends at its base offset. */
   public static final String SEGMENT = FileNames.TIDEMARK_PREFIX + "segment-";

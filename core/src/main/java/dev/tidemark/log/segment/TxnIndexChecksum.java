@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * flush: if it is stale or torn, the index is rebuilt from the segment, which only costs time.
  */
 public final class TxnIndexChecksum {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.log.TxnIndexChecksum");
+  private static final Logger LOG = LoggerFactory.getLogger(TxnIndexChecksum.class);
   private static final String PREFIX = FileNames.TIDEMARK_PREFIX + "txnindex-";
   private static final int READ_BYTES = 64 << 10;
   private static final int SEALED_BYTES = Long.BYTES + Integer.BYTES;

@@ -18,8 +18,7 @@ import org.slf4j.LoggerFactory;
  * that even thousands of them do not delay other requests. Owned by the data shard.
  */
 final class AssignmentCorrections {
-  private static final Logger LOG =
-      LoggerFactory.getLogger("dev.tidemark.partition.AssignmentCorrections");
+  private static final Logger LOG = LoggerFactory.getLogger(AssignmentCorrections.class);
 
   /** The backoff after a failure. It doubles with each further failure, up to the maximum. */
   static final long INITIAL_BACKOFF_MS = 500;

@@ -30,8 +30,7 @@ import org.slf4j.LoggerFactory;
  * too, so the replica also waits for {@link SpaceForCopy}.
  */
 final class DamagedReplicas {
-  private static final Logger LOG =
-      LoggerFactory.getLogger("dev.tidemark.partition.DamagedReplicas");
+  private static final Logger LOG = LoggerFactory.getLogger(DamagedReplicas.class);
   private static final long CHECK_INTERVAL_MS = 500;
 
   /** The limit on repairs started per check, since each needs syncs. */

@@ -38,8 +38,7 @@ import org.slf4j.LoggerFactory;
  * epoch. Owned by the data shard; costs nothing while nothing has failed.
  */
 public final class FailedPartitions {
-  private static final Logger LOG =
-      LoggerFactory.getLogger("dev.tidemark.partition.FailedPartitions");
+  private static final Logger LOG = LoggerFactory.getLogger(FailedPartitions.class);
 
   /** The background queue that closes and reopens failed logs. */
   static final String QUEUE = "repair";

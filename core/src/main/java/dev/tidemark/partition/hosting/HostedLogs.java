@@ -48,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * data shard; logs are opened in the background.
  */
 public final class HostedLogs implements MetadataListener {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.partition.HostedLogs");
+  private static final Logger LOG = LoggerFactory.getLogger(HostedLogs.class);
 
   private final Map<LogDirectory, ReplicaContext> replicaContexts = new LinkedHashMap<>();
   private final Shard shard;

@@ -25,8 +25,7 @@ import org.slf4j.LoggerFactory;
  * new leader. Owned by the data shard.
  */
 public final class IsolatedLeaders {
-  private static final Logger LOG =
-      LoggerFactory.getLogger("dev.tidemark.partition.IsolatedLeaders");
+  private static final Logger LOG = LoggerFactory.getLogger(IsolatedLeaders.class);
   private static final int CHECKS_PER_TIMEOUT = 10;
 
   private final Shard shard;

@@ -27,8 +27,7 @@ import org.slf4j.LoggerFactory;
  * </pre>
  */
 final class LogDirHealth {
-  private static final Logger LOG =
-      LoggerFactory.getLogger("dev.tidemark.partition.FailedPartitions");
+  private static final Logger LOG = LoggerFactory.getLogger(LogDirHealth.class);
   private static final long INITIAL_BACKOFF_MS = 500;
   private static final long MAX_BACKOFF_MS = 30_000;
   private static final int MAX_DOUBLINGS = 6;

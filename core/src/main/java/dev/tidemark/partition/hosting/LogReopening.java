@@ -22,8 +22,7 @@ import org.slf4j.LoggerFactory;
  * log that does not serve in the end is closed before the slot moves on. Owned by the data shard.
  */
 final class LogReopening {
-  private static final Logger LOG =
-      LoggerFactory.getLogger("dev.tidemark.partition.FailedPartitions");
+  private static final Logger LOG = LoggerFactory.getLogger(LogReopening.class);
 
   private final FailedPartitions failed;
   private final ReplicaWithdrawals withdrawals;

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * data shard.
  */
 final class NewLogs {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.partition.NewLogs");
+  private static final Logger LOG = LoggerFactory.getLogger(NewLogs.class);
 
   /** Logs per event, and directories per background task. */
   private static final int SLICE = 16;

@@ -24,8 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /** Deletes the replicas of deleted topics and of partitions that were reassigned elsewhere. */
 final class ReplicaDeletion {
-  private static final Logger LOG =
-      LoggerFactory.getLogger("dev.tidemark.partition.ReplicaDeletion");
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaDeletion.class);
 
   /** Logs of deleted topics that are closed per event. */
   private static final int SLICE = 64;

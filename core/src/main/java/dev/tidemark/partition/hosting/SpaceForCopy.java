@@ -22,8 +22,7 @@ import org.slf4j.LoggerFactory;
  * larger. Owned by the data shard.
  */
 final class SpaceForCopy {
-  private static final Logger LOG =
-      LoggerFactory.getLogger("dev.tidemark.partition.DamagedReplicas");
+  private static final Logger LOG = LoggerFactory.getLogger(SpaceForCopy.class);
   private static final long CHECK_INTERVAL_MS = 5_000;
   private static final long PROGRESS_INTERVAL_MS = 250;
 

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /** Finds and opens the logs that are assigned to one shard at startup. Owned by that shard. */
 final class StartupLogs {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.partition.HostedLogs");
+  private static final Logger LOG = LoggerFactory.getLogger(StartupLogs.class);
 
   private final HostedLogs logs;
   private final LogDirectorySet logDirs;

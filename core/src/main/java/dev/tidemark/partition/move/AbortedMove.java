@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * old one again before the copy is deleted. Owned by the data shard.
  */
 final class AbortedMove {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.partition.LogDirMove");
+  private static final Logger LOG = LoggerFactory.getLogger(AbortedMove.class);
   private static final long RESTORE_RETRY_MS = 10_000;
 
   private final Shard shard;

@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
  * <p>A move can end in any state, which then determines what must be undone.
  */
 final class LogDirMove {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.partition.LogDirMove");
+  private static final Logger LOG = LoggerFactory.getLogger(LogDirMove.class);
   private static final int STEP_BYTES = 1 << 20;
 
   private enum State {

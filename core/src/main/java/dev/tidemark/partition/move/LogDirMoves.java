@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * is deleted and the old log stays in use. Owned by the data shard.
  */
 public final class LogDirMoves implements LogDirMoveAccess {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.partition.LogDirMoves");
+  private static final Logger LOG = LoggerFactory.getLogger(LogDirMoves.class);
 
   /** The background queue for creating, renaming and deleting copies. */
   static final String QUEUE = "move";

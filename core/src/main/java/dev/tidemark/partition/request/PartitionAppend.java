@@ -40,8 +40,7 @@ import org.slf4j.LoggerFactory;
  * validated in the background, and one that needs a new segment waits for the roll.
  */
 final class PartitionAppend implements WaitingAcknowledgement {
-  private static final Logger LOG =
-      LoggerFactory.getLogger("dev.tidemark.partition.PartitionAppend");
+  private static final Logger LOG = LoggerFactory.getLogger(PartitionAppend.class);
 
   /** A single queue, so that only one batch at a time is validated in the background. */
   private static final String VALIDATION = "validation";

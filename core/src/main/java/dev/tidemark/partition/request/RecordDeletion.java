@@ -34,8 +34,7 @@ import org.slf4j.LoggerFactory;
  * do so as well (KIP-107).
  */
 final class RecordDeletion {
-  private static final Logger LOG =
-      LoggerFactory.getLogger("dev.tidemark.partition.RecordDeletion");
+  private static final Logger LOG = LoggerFactory.getLogger(RecordDeletion.class);
   private static final long TO_HIGH_WATERMARK = -1;
 
   private final Partitions partitions;

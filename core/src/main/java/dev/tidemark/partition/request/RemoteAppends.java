@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * of its connection to keep them in order.
  */
 final class RemoteAppends {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.partition.RemoteAppends");
+  private static final Logger LOG = LoggerFactory.getLogger(RemoteAppends.class);
 
   private final BiConsumer<ProduceBatch, AppendListener> appender;
   private final Clock clock;

@@ -15,8 +15,7 @@ import org.slf4j.LoggerFactory;
  * missing library as for a malformed batch, so each codec is tried once on known input.
  */
 final class CodecAvailability {
-  private static final Logger LOG =
-      LoggerFactory.getLogger("dev.tidemark.protocol.CodecAvailability");
+  private static final Logger LOG = LoggerFactory.getLogger(CodecAvailability.class);
 
   private CodecAvailability() {}
 

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * further until both replicas have applied it. Runs once, on the leader's shard.
  */
 final class Comparison {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.compare.Comparison");
+  private static final Logger LOG = LoggerFactory.getLogger(Comparison.class);
 
   private static final int MAX_ATTEMPTS = 6;
   private static final long INITIAL_BACKOFF_MS = 10;

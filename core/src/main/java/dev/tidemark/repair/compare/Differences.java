@@ -19,7 +19,7 @@ import org.slf4j.event.Level;
  * shard.
  */
 final class Differences {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.compare.Differences");
+  private static final Logger LOG = LoggerFactory.getLogger(Differences.class);
   private static final int MAX_LISTED = 1_000;
   private static final long REPAIRED_MS = 86_400_000;
 

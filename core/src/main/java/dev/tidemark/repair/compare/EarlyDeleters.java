@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * copied once per run of its broker, which an upgrade ends. Owned by the data shard.
  */
 final class EarlyDeleters {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.compare.EarlyDeleters");
+  private static final Logger LOG = LoggerFactory.getLogger(EarlyDeleters.class);
 
   private record Replica(LogId id, int brokerId) {}
 

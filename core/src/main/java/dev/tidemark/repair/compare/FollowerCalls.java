@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /** Executes {@link PeerCall}s on the followers of one shard. Owned by that shard. */
 public final class FollowerCalls {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.compare.FollowerCalls");
+  private static final Logger LOG = LoggerFactory.getLogger(FollowerCalls.class);
 
   private final Partitions partitions;
   private final LocalDigests digests;

@@ -25,7 +25,7 @@ enum HigherStart {
   /** The follower alone lacks records that retention keeps, as far as the others have reported. */
   INCOMPLETE;
 
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.compare.HigherStart");
+  private static final Logger LOG = LoggerFactory.getLogger(HigherStart.class);
 
   /** Records that expire this soon are not worth a copy. */
   private static final long MARGIN_MS = 600_000;

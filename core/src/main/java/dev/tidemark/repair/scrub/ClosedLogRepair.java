@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * of the whole log would need them too. Owned by the data shard.
  */
 final class ClosedLogRepair {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.scrub.ClosedLogRepairs");
+  private static final Logger LOG = LoggerFactory.getLogger(ClosedLogRepair.class);
   private static final long FIRST_BACKOFF_MS = 500;
   private static final int MAX_DOUBLINGS = 3;
 

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 final class LocalChecks {
   static final String QUEUE = Scrubbing.QUEUE;
 
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.scrub.LocalChecks");
+  private static final Logger LOG = LoggerFactory.getLogger(LocalChecks.class);
 
   /** Bounds the retries of a scan whose segment is replaced while it runs. */
   private static final int MAX_ATTEMPTS = 8;

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * docs/internals/storage.md. Owned by the data shard.
  */
 final class Repair {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.scrub.Repair");
+  private static final Logger LOG = LoggerFactory.getLogger(Repair.class);
 
   enum Outcome {
     PATCHED,

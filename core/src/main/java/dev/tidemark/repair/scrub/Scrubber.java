@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * one timer. Owned by the data shard.
  */
 public final class Scrubber {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.scrub.Scrubber");
+  private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
   private static final long FIRST_PASS_MS = 600_000;
   private static final long RETRY_MS = 60_000;
 

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * by the data shard.
  */
 public final class SourceChecks {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.scrub.SourceChecks");
+  private static final Logger LOG = LoggerFactory.getLogger(SourceChecks.class);
   private static final long FIRST_BACKOFF_MS = 500;
   private static final int MAX_DOUBLINGS = 6;
 

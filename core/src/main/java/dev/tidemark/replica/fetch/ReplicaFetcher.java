@@ -40,9 +40,7 @@ import org.slf4j.LoggerFactory;
  * at the leader would delay the connection's next ones, which that follower needs.
  */
 public final class ReplicaFetcher {
-  // Differs from the class name, because logger names must stay the same across releases.
-  private static final Logger LOG =
-      LoggerFactory.getLogger("dev.tidemark.replica.fetch.FollowerFetcher");
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaFetcher.class);
 
   /** How often the other followers fetch while a short step takes long. */
   private static final long POLL_MS = 20;

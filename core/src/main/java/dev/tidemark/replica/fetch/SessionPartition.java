@@ -28,9 +28,7 @@ import org.slf4j.LoggerFactory;
  * sent to the follower.
  */
 final class SessionPartition implements LeaderObserver {
-  // Differs from the class name, because logger names must stay the same across releases.
-  private static final Logger LOG =
-      LoggerFactory.getLogger("dev.tidemark.replica.fetch.ServedPartition");
+  private static final Logger LOG = LoggerFactory.getLogger(SessionPartition.class);
 
   /** The session that sends the partition's responses. */
   interface Owner {

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 public final class LostTails {
   public static final String QUEUE = "lost-tails";
 
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.replica.LostTails");
+  private static final Logger LOG = LoggerFactory.getLogger(LostTails.class);
 
   /** Beyond this many, the oldest tails are evicted. */
   public static final int MAX_LISTED = 100;

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * still start, commit metadata and delete segments. Thread-safe.
  */
 public final class DiskReserve {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.server.DiskReserve");
+  private static final Logger LOG = LoggerFactory.getLogger(DiskReserve.class);
   private static final String FILE = "tidemark-reserve";
   private static final long CHECK_INTERVAL_MS = 1_000;
 

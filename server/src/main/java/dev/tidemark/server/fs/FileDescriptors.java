@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * connections cannot keep the broker from opening a segment.
  */
 public final class FileDescriptors {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.server.FileDescriptors");
+  private static final Logger LOG = LoggerFactory.getLogger(FileDescriptors.class);
   private static final Path LIMITS = Path.of("/proc/self/limits");
   private static final String LINE = "Max open files";
   private static final int RESERVED_FOR_FILES = 512;

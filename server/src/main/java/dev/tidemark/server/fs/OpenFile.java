@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * DescriptorPool} may close the descriptor, and the next use reopens the file. Thread-safe.
  */
 public final class OpenFile {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.server.OpenFile");
+  private static final Logger LOG = LoggerFactory.getLogger(OpenFile.class);
   private static final AtomicLong IDS = new AtomicLong();
 
   private final long id = IDS.incrementAndGet();

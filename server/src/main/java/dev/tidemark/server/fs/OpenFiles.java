@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /** Tracks the open files below a directory, and renames, deletes and syncs files there. */
 public final class OpenFiles {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.server.OpenFiles");
+  private static final Logger LOG = LoggerFactory.getLogger(OpenFiles.class);
   private static final int MAX_RETRIES = 32;
 
   /** The open files, keyed by path and id, so that all files below a directory are adjacent. */

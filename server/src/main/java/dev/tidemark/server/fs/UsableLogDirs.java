@@ -11,8 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /** Opens and locks the log directories that are usable at startup. */
 public final class UsableLogDirs {
-  // Differs from the class name, because logger names must stay the same across releases.
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.server.UsableFolders");
+  private static final Logger LOG = LoggerFactory.getLogger(UsableLogDirs.class);
 
   private UsableLogDirs() {}
 

@@ -20,8 +20,7 @@ import org.slf4j.LoggerFactory;
  * closed at once, but gets a short time to send that request.
  */
 public final class ConnectionAdmission {
-  private static final Logger LOG =
-      LoggerFactory.getLogger("dev.tidemark.server.ConnectionAdmission");
+  private static final Logger LOG = LoggerFactory.getLogger(ConnectionAdmission.class);
   private static final long FIRST_REQUEST_TIMEOUT_MS = 1_000;
 
   private final ShardNetwork clients;

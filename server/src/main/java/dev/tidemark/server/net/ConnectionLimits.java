@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * shards. Thread-safe.
  */
 public final class ConnectionLimits implements ConnectionBounds {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.server.ConnectionLimits");
+  private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimits.class);
 
   private final int descriptors = FileDescriptors.connections(Integer.MAX_VALUE);
   private int max;

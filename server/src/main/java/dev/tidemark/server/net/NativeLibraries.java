@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * is read-only or mounted noexec.
  */
 public final class NativeLibraries {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.server.NativeLibraries");
+  private static final Logger LOG = LoggerFactory.getLogger(NativeLibraries.class);
   private static final String DIRECTORY = "tidemark.native";
   private static final List<String> PROPERTIES =
       List.of("org.xerial.snappy.tempdir", "ZstdTempFolder");

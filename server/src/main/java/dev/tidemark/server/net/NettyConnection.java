@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("FutureReturnValueIgnored") // see exceptionCaught and channelInactive
 final class NettyConnection extends ChannelInboundHandlerAdapter
     implements Connection, FrameReader.Sink, HeldFrames.Holder {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.server.NettyConnection");
+  private static final Logger LOG = LoggerFactory.getLogger(NettyConnection.class);
 
   /** Above this many unsent bytes, reading from the peer pauses until all have been sent. */
   private static final long MAX_UNSENT_BYTES = 256 << 10;

@@ -69,7 +69,7 @@ public enum NettyIo {
   /** The initial retransmission timeout of TCP (RFC 6298). */
   private static final long MIN_KERNEL_CONNECT_TIMEOUT_MS = 1_000;
 
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.server.NettyIo");
+  private static final Logger LOG = LoggerFactory.getLogger(NettyIo.class);
 
   abstract IoHandlerFactory handlers();
 

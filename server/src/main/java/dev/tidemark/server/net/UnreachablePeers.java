@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 
 /** Tracks the nodes that this node cannot connect to, and why, across all shards. Thread-safe. */
 public final class UnreachablePeers {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.server.UnreachablePeers");
+  private static final Logger LOG = LoggerFactory.getLogger(UnreachablePeers.class);
 
   static final String REFUSED = "connection refused; check that the node is running";
   static final String UNKNOWN_NAME = "its name cannot be resolved; check the name and DNS";

@@ -59,7 +59,7 @@ import org.slf4j.LoggerFactory;
 
 /** Runs a broker with its log directories, threads and sockets. */
 public final class BrokerProcess {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.server.BrokerProcess");
+  private static final Logger LOG = LoggerFactory.getLogger(BrokerProcess.class);
   private static final String CONTROL = "control";
 
   /** The base size of the background pool, whose threads start on demand. */

@@ -13,8 +13,7 @@ import org.slf4j.LoggerFactory;
  * sooner would have too few replicas. Calls block.
  */
 record ClientGate(BrokerConfig config, Broker node) {
-  private static final Logger LOG =
-      LoggerFactory.getLogger("dev.tidemark.server.node.JoiningStart");
+  private static final Logger LOG = LoggerFactory.getLogger(ClientGate.class);
   private static final int DEFAULT_REPLICAS = 3;
   private static final long TIMEOUT_MS = 30_000;
   private static final long POLL_INTERVAL_MS = 10;

@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
  * they respond even if the shards hang.
  */
 final class NodeHttp {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.server.NodeHttp");
+  private static final Logger LOG = LoggerFactory.getLogger(NodeHttp.class);
   private static final int FORWARD_THREADS_PER_LEADER = 16;
   private static final int WORKER_IDLE_SECONDS = 60;
   private static final int STOP_TIMEOUT_SECONDS = 5;

@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * and outbound connections from both.
  */
 final class NodeNetwork {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.server.NodeNetwork");
+  private static final Logger LOG = LoggerFactory.getLogger(NodeNetwork.class);
 
   private final BrokerConfig config;
   private final List<NettyShard> data;

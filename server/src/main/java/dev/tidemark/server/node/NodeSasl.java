@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * SASL listener, this class loads no mechanism and starts no thread.
  */
 final class NodeSasl {
-  private static final Logger LOG = LoggerFactory.getLogger("dev.tidemark.server.NodeSasl");
+  private static final Logger LOG = LoggerFactory.getLogger(NodeSasl.class);
   private static final String HTTP = SecurityConfigs.HTTP_LISTENER;
 
   /**

@@ -17,8 +17,7 @@ import org.slf4j.LoggerFactory;
  * (KIP-853).
  */
 final class StandaloneFormatCheck {
-  private static final Logger LOG =
-      LoggerFactory.getLogger("dev.tidemark.server.StandaloneFormatCheck");
+  private static final Logger LOG = LoggerFactory.getLogger(StandaloneFormatCheck.class);
   private static final byte CONTROLLER_ENDPOINTS = 2;
 
   private StandaloneFormatCheck() {}
