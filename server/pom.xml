@@ -113,7 +113,7 @@
       <groupId>org.bitbucket.b_c</groupId>
       <artifactId>jose4j</artifactId>
     </dependency>
-    <!-- Reads the private keys that the JDK cannot: PKCS #1, SEC 1 and openssl's encrypted forms. -->
+    <!-- Makes certificates, and reads the private keys that the JDK cannot: PKCS #1, SEC 1 and openssl's encrypted forms. -->
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>

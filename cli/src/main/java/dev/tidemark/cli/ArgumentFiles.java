@@ -10,8 +10,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -19,31 +17,22 @@ import java.util.regex.Pattern;
  * passwords: it drops backslashes in quotes, and ends an argument at a quote or {@code #}.
  *
  * <p>Quotes open only at the start of an argument or of an option's value. In them, a backslash
- * stays unless it starts an escape. Messages never show a line, since it may hold a password.
+ * stays unless a quote or backslash follows. Messages never show a line, since it may hold a
+ * password.
  */
 final class ArgumentFiles {
   private static final Pattern BEFORE_QUOTE = Pattern.compile("(--?[\\w-]+=)?");
 
-  /** The escapes in quotes, which files for earlier releases may rely on. */
-  private static final Pattern ESCAPE =
-      Pattern.compile("[\\\\\"'abfnrtv]|[0-3][0-7]{2}|[0-7]{1,2}");
-
-  private static final String LETTERS = "abfnrtv";
-  private static final String CONTROL_CHARACTERS = "\007\b\f\n\r\t\013";
-  private final Consumer<String> notices;
   private final List<String> expanded = new ArrayList<>();
   private final Set<String> open = new HashSet<>();
 
-  private ArgumentFiles(Consumer<String> notices) {
-    this.notices = notices;
-  }
+  private ArgumentFiles() {}
 
   /**
    * An argument that names no readable file stays as it is, and {@code @@} stands for {@code @}.
    */
-  static List<String> expand(List<String> arguments, Consumer<String> notices)
-      throws CommandException {
-    ArgumentFiles files = new ArgumentFiles(notices);
+  static List<String> expand(List<String> arguments) throws CommandException {
+    ArgumentFiles files = new ArgumentFiles();
     for (String argument : arguments) {
       files.add(argument);
     }
@@ -82,7 +71,6 @@ final class ArgumentFiles {
     private final String text;
     private final String origin;
     private int at;
-    private boolean hasControlEscape;
 
     Line(String text, String origin) {
       this.text = text;
@@ -97,11 +85,6 @@ final class ArgumentFiles {
         } else {
           arguments.add(argument());
         }
-      }
-      if (hasControlEscape) {
-        notices.accept(
-            origin
-                + ": a backslash in quotes starts an escape for a control character. If you meant a backslash, double it.");
       }
       return arguments;
     }
@@ -129,19 +112,8 @@ final class ArgumentFiles {
     }
 
     private char afterBackslash() {
-      Matcher escape = ESCAPE.matcher(text).region(at, text.length());
-      if (!escape.lookingAt()) {
-        return '\\';
-      }
-      at = escape.end();
-      char first = escape.group().charAt(0);
-      if (Character.isDigit(first)) {
-        hasControlEscape = true;
-        return (char) Integer.parseInt(escape.group(), 8);
-      }
-      int letter = LETTERS.indexOf(first);
-      hasControlEscape |= letter >= 0;
-      return letter < 0 ? first : CONTROL_CHARACTERS.charAt(letter);
+      boolean isEscape = at < text.length() && "\\\"'".indexOf(text.charAt(at)) >= 0;
+      return isEscape ? text.charAt(at++) : '\\';
     }
 
     private void appendQuoted(char quote, StringBuilder argument) throws CommandException {

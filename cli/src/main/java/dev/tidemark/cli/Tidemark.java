@@ -91,9 +91,7 @@ public final class Tidemark {
   static int execute(List<String> given) {
     List<String> args;
     try {
-      args =
-          ArgumentFiles.expand(
-              given, notice -> System.err.println("tidemark: " + TextTable.escape(notice)));
+      args = ArgumentFiles.expand(given);
     } catch (CommandException failure) {
       return report(failure);
     }

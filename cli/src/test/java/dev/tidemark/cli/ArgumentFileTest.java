@@ -43,6 +43,7 @@ class ArgumentFileTest {
           -t "tu\\qlip#7"           | tu\\qlip#7
           -t tu\\qlip#7 # a comment | tu\\qlip#7
           -t "a\\\\b\\"c"           | a\\b"c
+          -t 'a\\101\\tb\\'c'        | a\\101\\tb'c
           -t it's"so"               | it's"so"
           --cluster-id='a b'        | a b
           """)
@@ -51,14 +52,6 @@ class ArgumentFileTest {
 
     assertId(command, id);
     assertThat(command.err()).isEmpty();
-  }
-
-  @Test
-  void anEscapeWorksAsInEarlierReleasesButNotSilently() throws IOException {
-    CommandUnderTest command = format("@" + file("arguments", "-t 'a\\101b\\\\c\\'d'"));
-
-    assertId(command, "aAb\\c'd");
-    assertThat(command.err()).contains("line 1", "backslash").doesNotContain("101b");
   }
 
   @Test

@@ -1,52 +1,30 @@
 package dev.tidemark.config;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.CharacterCodingException;
-import java.util.StringJoiner;
+import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 
-/** Decodes a manually edited file, whichever encoding and line endings the editor used. */
+/** Reads every text file that users write: UTF-8, or what a byte order mark declares. */
 public final class EditedText {
-  private static final String BYTE_ORDER_MARK = "\uFEFF";
-
   private static final int MAX_BYTES = 16 << 20;
+
+  /** The file is in another encoding, or is binary. */
+  public static final class NotTextException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    NotTextException() {
+      super("it is not UTF-8 text; save it as UTF-8");
+    }
+  }
 
   private EditedText() {}
 
   /**
-   * Returns the text with LF line endings and without byte order marks. Unless a mark indicates
-   * UTF-16, each line is decoded as UTF-8 if it is valid UTF-8, and as Latin-1 otherwise.
+   * Reads and closes a file, and returns its text with LF line endings. A failure's message is a
+   * clause to put after the file's name.
    */
-  public static String decode(byte[] bytes) {
-    boolean utf16 = startsWithUtf16Mark(bytes);
-    StringJoiner text = new StringJoiner("\n");
-    for (String raw : new String(bytes, utf16 ? UTF_16 : ISO_8859_1).split("\r\n|\r|\n", -1)) {
-      String line = utf16 ? raw : preferUtf8(raw);
-      // Concatenated files have marks on later lines too.
-      text.add(line.startsWith(BYTE_ORDER_MARK) ? line.substring(1) : line);
-    }
-    return text.toString();
-  }
-
-  /** Whether the bytes start with a UTF-16 byte order mark of either endianness. */
-  public static boolean startsWithUtf16Mark(byte[] bytes) {
-    int mark = bytes.length < 2 ? 0 : (bytes[0] & 0xff) << 8 | (bytes[1] & 0xff);
-    return mark == 0xfeff || mark == 0xfffe;
-  }
-
-  private static String preferUtf8(String latin1) {
-    try {
-      return UTF_8.newDecoder().decode(ISO_8859_1.encode(latin1)).toString();
-    } catch (CharacterCodingException e) {
-      return latin1;
-    }
-  }
-
-  /** Reads, closes and decodes a file, unless it is far too large to be the intended one. */
   public static String read(InputStream file) throws IOException {
     try (file) {
       byte[] bytes = file.readNBytes(MAX_BYTES + 1);
@@ -54,7 +32,14 @@ public final class EditedText {
         throw new IOException(
             "it is larger than " + (MAX_BYTES >> 20) + " MiB, which suggests the wrong file");
       }
-      return decode(bytes);
+      String text = new YamlUnicodeReader(new ByteArrayInputStream(bytes)).readAllAsString();
+      if (text.contains("\0")) { // UTF-16 without a mark is often valid UTF-8
+        throw new NotTextException();
+      }
+      // Concatenated files have marks on later lines too.
+      return text.replaceAll("\r\n?", "\n").replace("\n\uFEFF", "\n");
+    } catch (CharacterCodingException e) {
+      throw new NotTextException();
     }
   }
 }

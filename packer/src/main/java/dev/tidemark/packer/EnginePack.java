@@ -24,7 +24,7 @@ public final class EnginePack {
   private static final String FILE = "start.classes";
   private static final Pattern LOADED = Pattern.compile("\\] ([\\w.$]+) source: (jrt:/java)?");
 
-  /** The Bouncy Castle packages that are not needed to read a private key. */
+  /** The Bouncy Castle packages that are not needed to read a private key or make a certificate. */
   private static final Pattern UNUSED =
       Pattern.compile("org/bouncycastle/(cades|cbor|cmc|cms|dvcs|eac|est|its|mime|oer|pkix|tsp)/");
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.tidemark.client.Token;
 import dev.tidemark.config.BrokerConfig;
-import dev.tidemark.config.EditedText;
 import dev.tidemark.config.InvalidConfigException;
 import dev.tidemark.protocol.batch.BatchHeader;
 import dev.tidemark.protocol.batch.BatchRules;
@@ -161,7 +160,7 @@ public enum ParserTarget {
               "listener.security.protocol.map",
               "controller.quorum.voters",
               "tidemark.http.listener");
-      String[] values = EditedText.decode(input).split("\n", keys.size());
+      String[] values = new String(input, UTF_8).split("\n", keys.size());
       Map<String, String> config =
           new HashMap<>(
               Map.of(

@@ -23,8 +23,7 @@ public record TestSecurity(Path directory) {
     Path directory = Installation.get().newDirectory("certificates");
     StringBuilder trusted = new StringBuilder();
     for (int id = 1; id <= 3; id++) {
-      SelfSigned node =
-          SelfSigned.create("CN=node-" + id, "-ext", SelfSigned.LOCAL_NAMES + ",dns:node" + id);
+      SelfSigned node = SelfSigned.create("CN=node-" + id, "node" + id);
       Files.writeString(directory.resolve("node-" + id + ".pem"), node.keyStorePem());
       trusted.append(node.certificatePem());
     }

@@ -38,8 +38,8 @@ class SaslConfigTest {
           sasl.enabled.mechanisms=OAUTHBEARER             | set sasl.oauthbearer.jwks.endpoint.url
           sasl.enabled.mechanisms=OAUTHBEARER & sasl.oauthbearer.jwks.endpoint.url=file:/jwks | oauthbearer.allowed.urls
           JAAS=                                           | plain.sasl.jaas.config is missing
-          JAAS=MODULE required user_a="s3cret"            | does not end with a semicolon
-          JAAS=MODULE required user_a=a s3cret;           | Put each value in double quotes
+          JAAS=MODULE required user_a="s3cret"            | with the semicolon
+          JAAS=MODULE required user_a=a s3cret;           | each value in double quotes
           JAAS=MODULE required username=a password=s3cret;| names no user
           sasl.jaas.config=MODULE required user_a=s3cret; | needs the prefixes
           delegation.token.secret.key=s3cret              | Delegation tokens are not supported

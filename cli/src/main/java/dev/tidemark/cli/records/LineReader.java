@@ -1,10 +1,14 @@
 package dev.tidemark.cli.records;
 
-import dev.tidemark.config.EditedText;
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class LineReader {
   private static final int BUFFER_BYTES = 64 << 10;
-  private static final byte[] UTF_8_MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
+  private static final byte[] UTF_8_MARK = "\uFEFF".getBytes(UTF_8);
+  private static final List<byte[]> UTF_16_MARKS =
+      List.of("\uFEFF".getBytes(UTF_16BE), "\uFEFF".getBytes(UTF_16LE));
 
   /** In JSON, one byte may take six. */
   private static final int MAX_ESCAPE_BYTES = 6;
@@ -47,11 +53,16 @@ final class LineReader {
       return line;
     }
     started = true;
-    if (EditedText.startsWithUtf16Mark(line)) {
+    if (UTF_16_MARKS.stream().anyMatch(mark -> startsWith(line, mark))) {
       throw new IOException("the input is UTF-16; convert it with 'iconv -f UTF-16 -t UTF-8'");
     }
-    boolean marked = Arrays.equals(Arrays.copyOf(line, UTF_8_MARK.length), UTF_8_MARK);
-    return marked ? Arrays.copyOfRange(line, UTF_8_MARK.length, line.length) : line;
+    return startsWith(line, UTF_8_MARK)
+        ? Arrays.copyOfRange(line, UTF_8_MARK.length, line.length)
+        : line;
+  }
+
+  private static boolean startsWith(byte[] line, byte[] mark) {
+    return Arrays.equals(Arrays.copyOf(line, mark.length), mark);
   }
 
   private byte @Nullable [] readLine() throws IOException, InvalidLineException {

@@ -1,11 +1,10 @@
 package dev.tidemark.cli.schema;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.tidemark.cli.common.CommandException;
 import dev.tidemark.cli.common.FailureText;
 import dev.tidemark.cli.common.TextTable;
+import dev.tidemark.config.EditedText;
 import dev.tidemark.schemas.JsonText;
 import dev.tidemark.schemas.SchemaReference;
 import dev.tidemark.schemas.SchemaText;
@@ -13,11 +12,6 @@ import dev.tidemark.schemas.SchemaType;
 import dev.tidemark.schemas.client.RegistryClient;
 import dev.tidemark.schemas.codec.SchemaParser;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -39,7 +33,6 @@ final class SchemaFile {
   private static final Pattern REFERENCE = Pattern.compile("([^=]+)=(.+?)(?::(\\d{1,9}))?");
   private static final Map<String, SchemaType> BY_EXTENSION =
       Map.of(".avsc", SchemaType.AVRO, ".proto", SchemaType.PROTOBUF);
-  private static final int MAX_BYTES = 2 * SchemaParser.MAX_CHARS;
 
   @Parameters(
       index = "0",
@@ -94,23 +87,8 @@ final class SchemaFile {
   }
 
   private String read() throws CommandException {
-    try (InputStream in = file.equals("-") ? System.in : Files.newInputStream(Path.of(file))) {
-      byte[] bytes = in.readNBytes(MAX_BYTES + 1);
-      if (bytes.length > MAX_BYTES) {
-        throw CommandException.failed(
-            "%s is too large; a schema has up to %d characters"
-                .formatted(file, SchemaParser.MAX_CHARS));
-      }
-      // PowerShell writes UTF-16, with a byte order mark.
-      boolean isUtf16 = bytes.length > 1 && (bytes[0] & 0xFE) == 0xFE && (bytes[0] ^ bytes[1]) == 1;
-      Charset charset = isUtf16 ? StandardCharsets.UTF_16 : UTF_8;
-      return charset
-          .newDecoder()
-          .decode(ByteBuffer.wrap(bytes))
-          .toString()
-          .replaceFirst("^\uFEFF", "");
-    } catch (CharacterCodingException e) {
-      throw CommandException.failed(file + " is not UTF-8; save it in that encoding", e);
+    try {
+      return EditedText.read(file.equals("-") ? System.in : Files.newInputStream(Path.of(file)));
     } catch (NoSuchFileException e) {
       throw CommandException.failed(
           "there is no file " + file + "; give the subject first, and then the schema's file", e);

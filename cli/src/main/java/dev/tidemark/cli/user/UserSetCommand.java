@@ -1,17 +1,18 @@
 package dev.tidemark.cli.user;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.tidemark.cli.common.AdminCommand;
 import dev.tidemark.cli.common.CommandException;
+import dev.tidemark.cli.common.FailureText;
 import dev.tidemark.config.EditedText;
+import dev.tidemark.server.declared.PasswordSource;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Console;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
@@ -66,7 +67,7 @@ final class UserSetCommand extends AdminCommand {
     try {
       read = readPassword();
     } catch (IOException e) {
-      throw CommandException.failed("the password cannot be read: " + e);
+      throw CommandException.failed("the password cannot be read: " + FailureText.of(e));
     }
     if (read == null || read.isEmpty()) {
       throw CommandException.usage(
@@ -82,7 +83,7 @@ final class UserSetCommand extends AdminCommand {
   @SuppressWarnings("SystemConsoleNull")
   private @Nullable String readPassword() throws IOException, CommandException {
     if (passwordFile != null) {
-      return EditedText.read(Files.newInputStream(passwordFile)).lines().findFirst().orElse(null);
+      return new PasswordSource.File(passwordFile).read(Map.of());
     }
     Console terminal = System.console();
     if (terminal == null) {
@@ -105,7 +106,7 @@ final class UserSetCommand extends AdminCommand {
       }
       line.write(next);
     }
-    return line.toString(UTF_8);
+    return EditedText.read(new ByteArrayInputStream(line.toByteArray()));
   }
 
   @Override

@@ -11,7 +11,6 @@ import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -141,7 +140,7 @@ final class SecuredCaller implements Caller {
             JaasConfigs.load(
                 key,
                 configs.get(key),
-                List.of("KafkaClient"),
+                "KafkaClient",
                 "LOGIN_MODULE",
                 () -> JaasContext.loadClientContext(parsed.values()));
         if (!configs.containsKey("sasl.mechanism")

@@ -2,6 +2,7 @@ package dev.tidemark.server.config;
 
 import dev.tidemark.config.EditedText;
 import dev.tidemark.config.InvalidConfigException;
+import dev.tidemark.server.fs.FileOperationException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,8 +53,7 @@ public final class Variables {
       return new ConfigEntry(EditedText.read(Files.newInputStream(file)).strip(), variable);
     } catch (IOException e) {
       throw new InvalidConfigException(
-          "%s names %s, which does not exist or cannot be read by this user."
-              .formatted(variable, file));
+          "%s: %s.".formatted(variable, FileOperationException.of("read", file, e).getMessage()));
     }
   }
 }

@@ -34,6 +34,10 @@ public sealed interface PasswordSource {
       if (value.isEmpty()) {
         throw new IOException("the first line of " + path + " is empty");
       }
+      if (!value.equals(value.strip())) { // cmd.exe's echo adds a space that nobody types at login
+        throw new IOException(
+            "the password in " + path + " starts or ends with whitespace; remove that");
+      }
       return value;
     }
   }

@@ -38,7 +38,7 @@ public final class LocalSecurity {
       Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
     }
     if (!Files.exists(certificate())) {
-      SelfSigned node = SelfSigned.create(NODES, "-ext", SelfSigned.LOCAL_NAMES);
+      SelfSigned node = SelfSigned.create(NODES);
       Files.writeString(directory.resolve("node.pem"), node.keyStorePem());
       Files.writeString(certificate(), node.certificatePem());
     }

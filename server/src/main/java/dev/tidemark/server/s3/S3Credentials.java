@@ -1,18 +1,17 @@
 package dev.tidemark.server.s3;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import dev.tidemark.config.EditedText;
 import dev.tidemark.server.fs.FileOperationException;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -21,6 +20,7 @@ import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.auth.credentials.ContainerCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.InstanceProfileCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.services.sts.StsClient;
 import software.amazon.awssdk.services.sts.auth.StsWebIdentityTokenFileCredentialsProvider;
 
@@ -32,7 +32,7 @@ final class S3Credentials {
   private static final String KEY_ID = "AWS_ACCESS_KEY_ID";
   private static final String SECRET = "AWS_SECRET_ACCESS_KEY";
   private static final String TOKEN = "AWS_SESSION_TOKEN";
-  private static final Pattern HEADER_VALUE = Pattern.compile("\\p{Graph}*");
+  private static final Pattern HEADER_VALUE = Pattern.compile("[\\p{Graph}&&[^\"']]*");
 
   private S3Credentials() {}
 
@@ -67,7 +67,7 @@ final class S3Credentials {
     // The JDK would print a header that it cannot send.
     if (!HEADER_VALUE.matcher(id + token).matches()) {
       throw new S3SetupException(
-          "%s has a space or a special character in %s or %s; correct it"
+          "%s has a space, a quote or a special character in %s or %s; correct it"
               .formatted(source, KEY_ID, TOKEN));
     }
     return StaticCredentialsProvider.create(
@@ -80,12 +80,15 @@ final class S3Credentials {
   private static AwsCredentialsProvider fromFile(S3Config config, Map<String, String> env)
       throws S3SetupException {
     Path file = requireNonNull(config.keyFile());
-    String text;
+    String profile = env.getOrDefault("AWS_PROFILE", "default");
+    ProfileFile profiles;
     try {
       if (Files.isDirectory(file)) {
         return keys(filesIn(file), file.toString(), "give each a file of its name");
       }
-      text = new String(Files.readAllBytes(file), UTF_8);
+      // The lines before the first section count for any profile.
+      String text = "[" + profile + "]\n" + EditedText.read(Files.newInputStream(file));
+      profiles = ProfileFile.builder().type(ProfileFile.Type.CREDENTIALS).content(text).build();
     } catch (S3SetupException e) {
       throw e;
     } catch (IOException e) {
@@ -93,27 +96,19 @@ final class S3Credentials {
           Causes.clause(FileOperationException.of("read", file, e))
               + "; correct "
               + config.nameOf("key-file"));
+    } catch (IllegalArgumentException e) {
+      throw new S3SetupException(file + " has a line that is neither NAME=VALUE nor [PROFILE]");
     }
-    String profile = "[" + env.getOrDefault("AWS_PROFILE", "default") + "]";
-    Map<String, String> values = new HashMap<>();
-    boolean isChosen = true;
-    List<String> sections = new ArrayList<>();
-    for (String written : text.replace("\uFEFF", "").lines().toList()) {
-      String line = written.strip().replaceFirst("^export\\s+", "");
-      String[] pair = line.split("\\s*=\\s*", 2);
-      if (line.startsWith("[")) {
-        isChosen = line.startsWith(profile);
-        sections.add(valueOf(line));
-      } else if (isChosen && pair.length == 2) {
-        values.put(pair[0].toUpperCase(Locale.ROOT), valueOf(pair[1]));
-      }
-    }
+    Map<String, String> values = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    profiles.profile(profile).ifPresent(chosen -> values.putAll(chosen.properties()));
+    List<String> others =
+        profiles.profiles().keySet().stream().filter(name -> !name.equals(profile)).toList();
     return keys(
         values,
         file.toString(),
-        sections.isEmpty() || sections.contains(profile)
-            ? "give each a line NAME=VALUE, at the top or in " + profile
-            : "set AWS_PROFILE to one of its sections: " + String.join(", ", sections));
+        "give each a line NAME=VALUE, at the top or in [%s]%s"
+            .formatted(
+                profile, others.isEmpty() ? "" : ", or set AWS_PROFILE to one of " + others));
   }
 
   /** Kubernetes mounts a Secret as a file for each key. */
@@ -124,17 +119,10 @@ final class S3Credentials {
     Map<String, String> values = new HashMap<>();
     for (String name : List.of(KEY_ID, SECRET, TOKEN)) {
       if (Files.exists(version.resolve(name))) {
-        values.put(name, new String(Files.readAllBytes(version.resolve(name)), UTF_8));
+        values.put(name, EditedText.read(Files.newInputStream(version.resolve(name))));
       }
     }
     return values;
-  }
-
-  /** Removes a comment after the value, and the quotes around it. */
-  private static String valueOf(String text) {
-    return text.matches("([\"']).*\\1(\\s+[#;].*)?")
-        ? text.replaceFirst("^([\"'])(.*?)\\1(\\s+[#;].*)?$", "$2")
-        : text.replaceFirst("\\s+[#;].*", "");
   }
 
   private static AwsCredentialsProvider webIdentity(S3Config config, Map<String, String> env)

@@ -176,7 +176,7 @@ public final class ListenerSaslConfig {
     return JaasConfigs.load(
         key(mechanism, SaslConfigs.SASL_JAAS_CONFIG),
         jaasValue(mechanism),
-        List.of(listener.toLowerCase(Locale.ROOT) + ".KafkaServer", "KafkaServer"),
+        "KafkaServer",
         loginModule(mechanism),
         () -> JaasContext.loadServerContext(new ListenerName(listener), mechanism, values));
   }

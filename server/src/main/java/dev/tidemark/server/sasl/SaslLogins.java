@@ -91,7 +91,7 @@ public final class SaslLogins {
         JaasConfigs.load(
             SaslConfigs.SASL_JAAS_CONFIG,
             configs.get(SaslConfigs.SASL_JAAS_CONFIG),
-            List.of("KafkaClient"),
+            "KafkaClient",
             ListenerSaslConfig.loginModule(mechanism),
             () -> JaasContext.loadClientContext(values));
     return () -> login(mechanism, jaas, values);

@@ -86,6 +86,10 @@ final class PemText {
     for (Path file : files(location)) {
       try {
         text.append(EditedText.read(Files.newInputStream(file))).append('\n');
+      } catch (EditedText.NotTextException e) {
+        throw new UnusableStoreException(
+            "%s names %s, which is not PEM text in UTF-8. Set the store's type, or convert a DER file with 'openssl x509 -inform DER' or 'openssl pkey -inform DER'"
+                .formatted(key, file));
       } catch (IOException e) {
         throw new UnusableStoreException(
             "%s names %s, which does not exist or cannot be read by this user"
@@ -114,8 +118,7 @@ final class PemText {
     }
     if (certificates.isEmpty()) {
       throw new UnusableStoreException(
-          source
-              + " has no PEM certificate. Add it, name its file after a comma, or convert a DER file with 'openssl x509 -inform DER -in FILE'");
+          source + " has no PEM certificate. Add it, or name its file after a comma");
     }
     return certificates.stream().distinct().toList();
   }
@@ -126,8 +129,7 @@ final class PemText {
     if (keys.size() != 1) {
       throw new UnusableStoreException(
           keys.isEmpty()
-              ? source
-                  + " has no PEM private key. Add it, name its file after a comma, or convert a DER file with 'openssl pkey -inform DER -in FILE'"
+              ? source + " has no PEM private key. Add it, or name its file after a comma"
               : source
                   + " has "
                   + keys.size()

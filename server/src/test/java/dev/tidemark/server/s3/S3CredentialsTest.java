@@ -8,6 +8,7 @@ import com.sun.net.httpserver.Headers;
 import dev.tidemark.env.ObjectStore;
 import dev.tidemark.server.tls.TestCertificates;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -141,20 +143,28 @@ class S3CredentialsTest {
     assertThat(store.requests).isEmpty();
   }
 
-  @Test
-  void aKeyFileMayBeAShellScriptOrComeFromWindows() throws Exception {
-    Path script =
-        Files.writeString(
-            dir.resolve("script"),
-            "export AWS_ACCESS_KEY_ID=id # backup\nexport AWS_SECRET_ACCESS_KEY = #s\n");
-    Path other =
-        Files.writeString(
-            dir.resolve("other"),
-            "\uFEFF[prod]\r\naws_access_key_id=id\r\naws_secret_access_key=s\r\n");
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+  void aKeyFileMayComeFromWindows(Charset charset) throws Exception {
+    String text = "\uFEFFAWS_ACCESS_KEY_ID=id # backup\r\nAWS_SECRET_ACCESS_KEY = s\r\n";
+    Path file = Files.writeString(dir.resolve("keys"), text, charset);
 
-    assertThat(send("--s3-key-file", "" + script).getFirst("Authorization")).contains("=id/");
-    assertThatThrownBy(() -> send("--s3-key-file", "" + other))
-        .hasMessageContaining("AWS_PROFILE to one of its sections: [prod]");
+    assertThat(send("--s3-key-file", "" + file).getFirst("Authorization")).contains("=id/");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "[prod]|aws_access_key_id=id|aws_secret_access_key=s3cret, AWS_PROFILE to one of [prod]",
+    "AWS_ACCESS_KEY_ID: id|AWS_SECRET_ACCESS_KEY: s3cret, neither NAME=VALUE",
+    "export AWS_ACCESS_KEY_ID=id|export AWS_SECRET_ACCESS_KEY=s3cret, a line NAME=VALUE",
+    "AWS_ACCESS_KEY_ID=\"id\"|AWS_SECRET_ACCESS_KEY=\"s3cret\", a quote"
+  })
+  void aKeyFileOfAnotherFormIsNamedAndNotQuoted(String lines, String expected) throws Exception {
+    Path file = Files.writeString(dir.resolve("keys"), lines.replace('|', '\n'));
+
+    assertThatThrownBy(() -> send("--s3-key-file", "" + file))
+        .hasMessageContainingAll(file.toString(), expected)
+        .hasMessageNotContaining("s3cret");
   }
 
   @Test
@@ -198,7 +208,7 @@ class S3CredentialsTest {
                 aws_access_key_id = first
                 aws_secret_access_key = a=b
                 [other]
-                AWS_ACCESS_KEY_ID="second"
+                AWS_ACCESS_KEY_ID=second
                 AWS_SECRET_ACCESS_KEY=c
                 """)
             .toString();

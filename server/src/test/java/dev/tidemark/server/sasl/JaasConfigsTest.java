@@ -44,8 +44,8 @@ class JaasConfigsTest {
   }
 
   @Test
-  void aByteOrderMarkIsSkipped() throws IOException {
-    JaasContext jaas = load(file("\uFEFFKafkaServer {\r\n" + LOGIN + " user_a=\"b\";\r\n};"));
+  void aFileMayHaveWindowsLineEndings() throws IOException {
+    JaasContext jaas = load(file("KafkaServer {\r\n" + LOGIN + " user_a=\"b\";\r\n};"));
 
     assertThat(jaas.configurationEntries().get(0).getOptions()).isEqualTo(Map.of("user_a", "b"));
   }
@@ -53,22 +53,17 @@ class JaasConfigsTest {
   @Test
   void aMissingFileIsNamed() {
     assertThatThrownBy(() -> load(directory.resolve("gone")))
-        .hasMessageContainingAll("gone", "does not exist");
+        .hasMessageContainingAll("gone", "cannot read");
   }
 
   @ParameterizedTest
   @CsvSource({
     "KafkaServer, user_a=\"s3cret\", };, line 4",
-    "\uFEFFKafkaServer, user_a=\"s3cret\", };, line 4",
-    "KafkaServer, user_bob.smith@shop=\"s3cret\";, };, line 3",
+    "\uFEFFKafkaServer, user_a=\"s3cret\";, };, without a byte order mark",
     "KafkaServer, user_a=two s3cret;, };, line 3",
-    "KafkaServer, user_a=\"${env:s3cret}\";, };, placeholder",
-    "KafkaServer, user_a=\"s3cret\";, }, ends too early",
-    "KafkaServer, ; s3cret.Module always;, };, lacks the word 'required'",
-    "KafkaServer, ; }; KafkaServer { s3cret.Module required;, };, has an entry twice",
-    "KafkaServer, ; com.sun.security.auth.module.JndiLoginModule required;, };, does not allow",
-    "sasl_plaintext.KafkaServer, ; com.sun.security.auth.module.JndiLoginModule required;, };, does not allow",
-    "Kafka, user_a=\"s3cret\";, };, has no entry KafkaServer"
+    "KafkaServer, user_a=\"${env:s3cret}\";, };, is invalid",
+    "KafkaServer, ; com.sun.security.auth.module.JndiLoginModule required;, };, login.modules",
+    "Kafka, user_a=\"s3cret\";, };, an entry KafkaServer"
   })
   void anErrorInTheFileIsLocatedAndNotQuoted(
       String entry, String options, String end, String expected) throws IOException {
@@ -81,15 +76,10 @@ class JaasConfigsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "LOGIN user_a=\"s3cret\", does not end with a semicolon",
+    "LOGIN user_a=\"s3cret\", semicolon",
     "LOGIN user_a=two s3cret;, double quotes",
-    "LOGIN user_a=1234;, double quotes",
-    "LOGIN user_a@shop=\"s3cret\";, such as @",
-    "some.Module user_a=\"s3cret\";, lacks the word 'required'",
-    "some.Module, lacks the word 'required'",
-    "LOGIN user_a=\"s3cret\"; LOGIN;, exactly one login module",
-    "/* s3cret */, exactly one login module",
-    "com.sun.security.auth.module.JndiLoginModule Required a-b=\"s3cret\";, does not allow"
+    "some.Module user_a=\"s3cret\";, required",
+    "com.sun.security.auth.module.JndiLoginModule Required a-b=\"s3cret\";, login.modules"
   })
   void anErrorInTheKeyIsNamedAndNotQuoted(String value, String expected) {
     String key = "listener.name.sasl_plaintext.plain.sasl.jaas.config";

@@ -1,14 +1,13 @@
 package dev.tidemark.server.tls;
 
 import dev.tidemark.testing.Ran;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLContext;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
@@ -22,26 +21,26 @@ public final class TestCertificates {
   private TestCertificates() {}
 
   public static SelfSigned node() {
-    return of("node", "CN=node", "-ext", SelfSigned.LOCAL_NAMES);
+    return once("node", () -> SelfSigned.create("CN=node"));
   }
 
   /** The same subject and names with another key. */
   public static SelfSigned renewed() {
-    return of("renewed", "CN=node", "-ext", SelfSigned.LOCAL_NAMES);
+    return once("renewed", () -> SelfSigned.create("CN=node"));
   }
 
   /** It names no host. */
   public static SelfSigned alice() {
-    return of("alice", "CN=Alice,OU=Sales");
+    return byKeytool("-dname CN=Alice,OU=Sales -validity 3650");
   }
 
   /** A certificate for this machine, with a key that these options of keytool describe. */
   public static SelfSigned withKey(String options) {
-    return of(options, "CN=other", (options + " -ext " + SelfSigned.LOCAL_NAMES).split(" ", -1));
+    return byKeytool("-dname CN=other -ext SAN=dns:localhost,ip:127.0.0.1,ip:::1 " + options);
   }
 
   public static SelfSigned expired() {
-    return of("expired", "CN=node", "-startdate", "-10d", "-validity", "1");
+    return byKeytool("-dname CN=node -startdate -10d -validity 1");
   }
 
   /**
@@ -49,37 +48,45 @@ public final class TestCertificates {
    */
   public static List<SelfSigned> authorityAndExpired(Path directory) throws Exception {
     Path file = directory.resolve("authority.p12");
-    char[] password = "temporary".toCharArray();
-    for (String options :
-        List.of(
-            "-alias ca -dname CN=ca -ext bc:c -startdate -20d -validity 40",
-            "-alias old -dname CN=old -signer ca -startdate -10d -validity 1")) {
-      ProcessBuilder keytool =
-          new ProcessBuilder(
-              System.getProperty("java.home") + "/bin/keytool", "-keystore", file.toString());
-      String common = "-J-XX:TieredStopAtLevel=1 -genkeypair -keyalg EC -storepass temporary ";
-      keytool.command().addAll(List.of((common + options).split(" ")));
-      Ran.of(keytool, "").requireSuccess();
-    }
-    KeyStore store = KeyStore.getInstance(file.toFile(), password);
-    List<SelfSigned> made = new ArrayList<>();
-    for (String alias : List.of("ca", "old")) {
-      made.add(
-          new SelfSigned(
-              SelfSigned.pem("PRIVATE KEY", store.getKey(alias, password).getEncoded()),
-              SelfSigned.pem("CERTIFICATE", store.getCertificate(alias).getEncoded())));
-    }
-    return made;
+    return List.of(
+        addKey(file, "ca", "-dname CN=ca -ext bc:c -startdate -20d -validity 40"),
+        addKey(file, "old", "-dname CN=old -signer ca -startdate -10d -validity 1"));
   }
 
-  private static SelfSigned of(String name, String subject, String... options) {
+  private static SelfSigned byKeytool(String options) {
+    return once(
+        options,
+        () -> {
+          Path file = Files.createTempDirectory("tidemark-certificate").resolve("key.p12");
+          SelfSigned made = addKey(file, "key", options);
+          Files.delete(file);
+          Files.delete(file.getParent());
+          return made;
+        });
+  }
+
+  private static SelfSigned addKey(Path file, String alias, String options) throws Exception {
+    ProcessBuilder keytool =
+        new ProcessBuilder(
+            System.getProperty("java.home") + "/bin/keytool", "-keystore", file.toString());
+    String common = "-J-XX:TieredStopAtLevel=1 -genkeypair -keyalg EC -storepass temporary -alias ";
+    keytool.command().addAll(List.of((common + alias + " " + options).split(" ")));
+    Ran.of(keytool, "").requireSuccess();
+    char[] password = "temporary".toCharArray();
+    KeyStore store = KeyStore.getInstance(file.toFile(), password);
+    return new SelfSigned(
+        SelfSigned.pem("PRIVATE KEY", store.getKey(alias, password).getEncoded()),
+        SelfSigned.pem("CERTIFICATE", store.getCertificate(alias).getEncoded()));
+  }
+
+  private static SelfSigned once(String name, Callable<SelfSigned> create) {
     return MADE.computeIfAbsent(
         name,
         _ -> {
           try {
-            return SelfSigned.create(subject, options);
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            return create.call();
+          } catch (Exception e) {
+            throw new IllegalStateException(e);
           }
         });
   }

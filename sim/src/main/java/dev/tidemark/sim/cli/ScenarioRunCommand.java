@@ -82,7 +82,10 @@ final class ScenarioRunCommand implements Callable<Integer> {
     } catch (NoSuchFileException e) {
       err.println(file + " is neither a file nor a scenario that 'tidemark scenario list' shows");
     } catch (IOException e) {
-      err.println(file + " cannot be read or written: " + e);
+      err.println(
+          file
+              + " cannot be read or written: "
+              + (e instanceof EditedText.NotTextException ? e.getMessage() : e));
     } catch (InvalidScenarioException e) {
       err.println(e.getMessage());
     }

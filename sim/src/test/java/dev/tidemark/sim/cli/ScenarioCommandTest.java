@@ -1,6 +1,6 @@
 package dev.tidemark.sim.cli;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -115,7 +115,7 @@ class ScenarioCommandTest {
             text.replace("\n", "\n\n").getBytes(UTF_8),
             ("\uFEFF" + text).getBytes(UTF_8),
             text.replace(" ", "\u00a0").getBytes(UTF_8),
-            text.getBytes(ISO_8859_1))) {
+            text.getBytes(UTF_16))) {
       Files.write(story, saved);
       told.getBuffer().setLength(0);
       assertThat(run("run", "--quiet", story.toString())).as("%s", complaints).isZero();
