@@ -26,7 +26,8 @@ if [ -n "${EXTERNAL_TYPE:-}" ]; then
   advertised=$advertised,EXTERNAL://$host:$port
 fi
 rack=
-[ -z "${RACK_LABEL:-}" ] || rack=$(tidemark node-label "$NODE_NAME" "$RACK_LABEL" --credentials /etc/tidemark/api)
+# With flags such as -Xlog:gc, the JVM would print into the label.
+[ -z "${RACK_LABEL:-}" ] || rack=$(TIDEMARK_JVM_OPTS='' JAVA_TOOL_OPTIONS='' JDK_JAVA_OPTIONS='' tidemark node-label "$NODE_NAME" "$RACK_LABEL" --credentials /etc/tidemark/api)
 
 {
   grep -E '^(node\.id|process\.roles|controller\.quorum\.bootstrap\.servers|tidemark\.(form|join))=' "$place"

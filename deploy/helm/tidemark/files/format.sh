@@ -4,7 +4,9 @@
 set -eu
 umask 027
 nodes=/etc/tidemark/nodes
-data=/var/lib/tidemark/data
+volume=/var/lib/tidemark
+data=$volume/data
+token=$volume/first-start
 permission=$data/tidemark-allow-new-cluster
 arguments=/tmp/arguments
 api=/etc/tidemark/api
@@ -32,25 +34,30 @@ can_record() {
   echo "$commands" | grep -q allow-new-cluster
 }
 
-record_start() { tidemark record-start "$(cat $api/namespace)" "$record" "${pod%-*}" --credentials $api; }
+record_start() { tidemark record-start "$(cat $api/namespace)" "$record" "${pod%-*}" "$1" --credentials $api; }
 
-# Whether the empty volume may start a cluster. Only the pod's first start in this release may, and it keeps the
-# permission on the volume until formatting uses it up. The record comes first, so no failure leaves two permissions.
+# may_start_cluster RECORD...: whether the empty volume may start a cluster, which any of those records forbids. The pod
+# records its start with a token from its volume, and the token then becomes the permission, which formatting uses up.
+# So the call can be repeated after a failure, but only from this volume.
 may_start_cluster() {
   [ ! -f $permission ] || return 0
-  [ ! -f "$api/$record" ] || return 1
+  for one in "$@"; do
+    if [ -f "$one" ] && ! { [ "$one" = "$api/$record" ] && [ -s $token ]; }; then return 1; fi
+  done
   can_record || return 0
-  mkdir -p $data || exit
-  start=$(record_start) || exit
-  [ "$start" = first ] || return 1
-  { touch $permission && sync $permission $data $data/..; } || exit
+  [ -s $token ] || { mkdir -p $data && cat /proc/sys/kernel/random/uuid > $token && sync $token $volume; } || exit
+  output=$(record_start "$(cat $token)") || exit
+  # The JVM may print too, as with -Xlog:gc.
+  echo "$output" | grep -qx first || return 1
+  { mv $token $permission && sync $data $volume; } || exit
 }
 
-anew="To give up the data and start a new cluster, uninstall the release and install it again"
+anew="To give up the data and start a new cluster, uninstall the release, delete its volume claims, and install it again"
 
 # A cluster may be older than its release, or than this chart. A node that has data must start even without the API.
-if [ -f $data/meta.properties ] && [ ! -f "$api/$record" ] && grep -q '^process.roles=.*controller' "$nodes/$pod.properties" && can_record; then
-  record_start > /dev/null || echo "$pod starts all the same, and tries again at its next start."
+if [ -f $data/meta.properties ] && [ ! -f $data/tidemark-joining ] && [ ! -f "$api/$record" ] &&
+  grep -q '^process.roles=.*controller' "$nodes/$pod.properties" && can_record; then
+  record_start with-data > /dev/null || echo "$pod starts all the same, and tries again at its next start."
 fi
 
 : > "$arguments"
@@ -58,8 +65,10 @@ if [ -f "$nodes/$pod.format" ]; then
   trap ': > "$arguments"' EXIT
   cat "$nodes/$pod.format" > "$arguments"
   if grep -q '^--initial-controllers' "$arguments"; then
-    if [ ! -f $data/meta.properties ] && ! may_start_cluster; then
-      echo "tidemark: the volume of $pod is empty, but the pod has run before, so it starts no second cluster. Bring the volume back, or set bootstrap=false to join the other controllers. $anew" >&2
+    if [ ! -f $data/meta.properties ] && ! may_start_cluster "$api/$record"; then
+      join=
+      if grep -q '@.*@' "$arguments"; then join=', or set bootstrap=false to join the other controllers'; fi
+      echo "tidemark: the volume of $pod is empty, but the pod has run before, so it starts no second cluster. Bring the volume back$join. $anew" >&2
       exit 1
     fi
     add_users
@@ -67,7 +76,8 @@ if [ -f "$nodes/$pod.format" ]; then
   tidemark format --config "$nodes/$pod.properties" "@$arguments"
 elif grep -q "^tidemark.form=$pod\." "$nodes/$pod.properties"; then
   if [ ! -f $data/meta.properties ] || [ -f $data/tidemark-joining ]; then add_users; fi
-  if [ ! -f $data/meta.properties ] && ! may_start_cluster; then
-    echo "The volume of $pod is empty, but the pod has run before, so it can only join. If all volumes are missing, bring them back. $anew."
+  # Here the other pods record only a start with data, which proves that the cluster exists.
+  if [ ! -f $data/meta.properties ] && ! may_start_cluster "$api"/*-started; then
+    echo "The volume of $pod is empty, but the cluster has run before, so it can only join. If all volumes are missing, bring them back. $anew."
   fi
 fi

@@ -40,15 +40,18 @@ final class KubernetesApi {
   }
 
   /**
-   * Applies the object on the server, and returns whether that created it. Unlike a POST, this lets
-   * a role limit the creation to one name.
+   * Applies the object on the server. Unlike a POST, this lets a role limit the creation to one
+   * name.
+   *
+   * @return false if another manager has given a field another value
    */
-  boolean apply(String path, JsonNode object) throws IOException, InterruptedException {
+  boolean apply(String path, String manager, JsonNode object)
+      throws IOException, InterruptedException {
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(uri(path, "fieldManager=tidemark"))
+        HttpRequest.newBuilder(uri(path, "fieldManager=" + manager))
             .header("Content-Type", "application/apply-patch+yaml")
             .method("PATCH", HttpRequest.BodyPublishers.ofString(object.toString()));
-    return send(request).statusCode() == HttpURLConnection.HTTP_CREATED;
+    return send(request).statusCode() != HttpURLConnection.HTTP_CONFLICT;
   }
 
   private static URI uri(String path, @Nullable String query) throws IOException {
@@ -75,7 +78,9 @@ final class KubernetesApi {
                 request.timeout(TIMEOUT).header("Authorization", "Bearer " + token).build(),
                 HttpResponse.BodyHandlers.ofString());
     int status = response.statusCode();
-    if (status != HttpURLConnection.HTTP_OK && status != HttpURLConnection.HTTP_CREATED) {
+    if (status != HttpURLConnection.HTTP_OK
+        && status != HttpURLConnection.HTTP_CREATED
+        && status != HttpURLConnection.HTTP_CONFLICT) {
       // The body names the account, and the verb that it lacks.
       throw new IOException("status " + status + ": " + response.body().strip());
     }

@@ -14,14 +14,14 @@ import picocli.CommandLine.Parameters;
 
 /**
  * {@code tidemark record-start}, with which the Helm chart uses up its permission for a new
- * cluster. Kubernetes creates an object only once, so only one call prints {@code first}. See
- * decision 0072.
+ * cluster. Only the calls with the first token print {@code first}, so one whose response was lost
+ * can be repeated. See decision 0072.
  */
 @Command(
     name = "record-start",
     hidden = true,
     description =
-        "In a pod: creates the ConfigMap NAME, which is deleted with the ConfigMap OWNER. Prints 'first', or 'again' if it existed.")
+        "In a pod: creates the ConfigMap NAME, which is deleted with the ConfigMap OWNER. Prints 'first', or 'again' if it has another TOKEN.")
 public final class RecordStartCommand implements Callable<Integer> {
   @Parameters(index = "0", paramLabel = "NAMESPACE")
   String namespace = "";
@@ -32,6 +32,9 @@ public final class RecordStartCommand implements Callable<Integer> {
   @Parameters(index = "2", paramLabel = "OWNER")
   String owner = "";
 
+  @Parameters(index = "3", paramLabel = "TOKEN")
+  String token = "";
+
   @Mixin KubernetesApi api = new KubernetesApi();
 
   @Override
@@ -39,7 +42,10 @@ public final class RecordStartCommand implements Callable<Integer> {
     String configMaps = "/api/v1/namespaces/" + namespace + "/configmaps/";
     try {
       String ownerUid = api.get(configMaps + owner).path("metadata").path("uid").asText();
-      System.out.println(api.apply(configMaps + name, configMap(ownerUid)) ? "first" : "again");
+      System.out.println(
+          api.apply(configMaps + name, "tidemark-" + token, configMap(ownerUid))
+              ? "first"
+              : "again");
     } catch (IOException e) {
       throw CommandException.failed(
           "cannot create the ConfigMap %s: %s. The pod must reach the Kubernetes API, and have the chart's role"
@@ -60,7 +66,9 @@ public final class RecordStartCommand implements Callable<Integer> {
         .put("kind", "ConfigMap")
         .put("name", owner)
         .put("uid", ownerUid);
-    object.putObject("data").put(name, "While this exists, the pod starts no new cluster.");
+    object
+        .putObject("data")
+        .put(name, "While this exists, the pod starts no new cluster. Token: " + token);
     return object;
   }
 }
