@@ -4,12 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -21,6 +24,24 @@ import org.apache.kafka.server.share.dlq.ShareGroupDLQRecordParameter;
 record DeadLetter(ShareGroupDLQRecordParameter range, long offset) {
   /** A batch ends with the letter that reaches this size. */
   private static final int FULL_BATCH_BYTES = 256 << 10;
+
+  /**
+   * The letters before the first whose record alone exceeds {@code maxBytes}. A small compressed
+   * batch may hold a record that would fill the heap, so this copies none. It may decompress.
+   */
+  static List<DeadLetter> thatMayFit(List<DeadLetter> letters, MemoryRecords source, int maxBytes) {
+    Set<Long> tooLarge = new HashSet<>();
+    for (MutableRecordBatch batch : source.batches()) {
+      try (var records = batch.skipKeyValueIterator(BufferSupplier.NO_CACHING)) {
+        records.forEachRemaining(record -> {
+          if (record.sizeInBytes() > maxBytes) {
+            tooLarge.add(record.offset());
+          }
+        });
+      }
+    }
+    return letters.stream().takeWhile(letter -> !tooLarge.contains(letter.offset)).toList();
+  }
 
   /**
    * Builds a batch from the first letters. It may decompress, so it must not run on a shard.

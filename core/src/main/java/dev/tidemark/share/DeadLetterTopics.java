@@ -123,6 +123,15 @@ final class DeadLetterTopics {
                 .orElse(null));
   }
 
+  int maxMessageBytes(String topic) {
+    return configs
+        .ofTopic(peers.view().image(), topic, TopicConfig.MAX_MESSAGE_BYTES_CONFIG)
+        .stream()
+        .findFirst()
+        .map(level -> Integer.valueOf(level.value().strip()))
+        .orElse(Integer.MAX_VALUE);
+  }
+
   private boolean isCompacted(MetadataImage image, String topic) {
     return configs.ofTopic(image, topic, TopicConfig.CLEANUP_POLICY_CONFIG).stream()
         .limit(1)

@@ -42,6 +42,10 @@ final class DeadLetters implements ShareGroupDLQManager {
   static final String NO_COPIES =
       "a letter would lack the record. Unset the group's errors.deadletterqueue.copy.record.enable";
 
+  private static final ApiError TOO_LARGE =
+      new ApiError(
+          Errors.MESSAGE_TOO_LARGE,
+          "the uncompressed record is larger than the queue's max.message.bytes");
   private static final int MAX_BATCH_LETTERS = 500;
   private static final long WARNING_INTERVAL_MS = 60_000;
 
@@ -220,6 +224,14 @@ final class DeadLetters implements ShareGroupDLQManager {
   }
 
   private void build(List<DeadLetter> letters, MemoryRecords source, boolean copies, int failures) {
+    String topic = settings.get().deadLetterTopic();
+    events.<Integer>callServices(
+        (services, done) -> done.accept(services.deadLetters().maxMessageBytes(topic)),
+        maxBytes -> build(letters, source, maxBytes, copies, failures));
+  }
+
+  private void build(
+      List<DeadLetter> letters, MemoryRecords source, int maxBytes, boolean copies, int failures) {
     boolean copiesHeaders = settings.get().keepsFailed();
     Shard shard = events.context().shard();
     long nowMs = shard.inApplicationTime().clock().wallMs();
@@ -227,9 +239,30 @@ final class DeadLetters implements ShareGroupDLQManager {
         .background()
         .run(
             "dead letters",
-            () -> DeadLetter.batchOf(letters, source, copiesHeaders, nowMs),
+            () -> {
+              List<DeadLetter> first = DeadLetter.thatMayFit(letters, source, maxBytes);
+              return first.isEmpty()
+                  ? MemoryRecords.EMPTY
+                  : DeadLetter.batchOf(first, source, copiesHeaders, nowMs);
+            },
             Reply.<MemoryRecords>of(
-                events.callback(batch -> write(batch, copies, failures)), events::fail));
+                events.callback(batch -> {
+                  if (batch.sizeInBytes() == 0) {
+                    onTooLarge(copies, failures, TOO_LARGE);
+                  } else {
+                    write(batch, copies, failures);
+                  }
+                }),
+                events::fail));
+  }
+
+  /** The first letter alone does not fit the queue. */
+  private void onTooLarge(boolean copies, int failures, ApiError error) {
+    if (copies && !settings.get().keepsFailed()) {
+      attempt(1, false, failures); // only the headers
+    } else {
+      finish(1, copies, error);
+    }
   }
 
   /** With {@code copies}, each letter has its whole record, unless the topic has deleted that. */
@@ -246,8 +279,8 @@ final class DeadLetters implements ShareGroupDLQManager {
               result.is(Errors.MESSAGE_TOO_LARGE) || result.is(Errors.RECORD_LIST_TOO_LARGE);
           if (count > 1 && (isTooLarge || result.is(Errors.INVALID_RECORD))) {
             attempt(count / 2, copies, failures);
-          } else if (isTooLarge && copies && !keeps) {
-            attempt(1, false, failures); // only the headers
+          } else if (isTooLarge) {
+            onTooLarge(copies, failures, result);
           } else if (result.is(Errors.INVALID_TIMESTAMP)
               && batch.firstBatch().maxTimestamp() >= 0) {
             // One of the two clocks is wrong, and waiting for its repair would stop the partition.
