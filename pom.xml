@@ -55,6 +55,13 @@
     <jose4j.version>0.9.7</jose4j.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <snappy.version>1.1.10.13</snappy.version>
+    <lz4.version>1.17.1</lz4.version>
+    <zstd.version>1.6.0-3</zstd.version>
+    <caffeine.version>3.3.1</caffeine.version>
+    <hash4j.version>0.32.0</hash4j.version>
+    <itu.version>1.17.0</itu.version>
+    <kotlin.version>2.5.0</kotlin.version>
+    <okio.version>3.19.0</okio.version>
     <aws-sdk.version>2.61.10</aws-sdk.version>
     <picocli.version>4.7.7</picocli.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
@@ -63,7 +70,7 @@
     <protobuf.version>4.37.1</protobuf.version>
     <common-protos.version>2.85.0</common-protos.version>
     <gson.version>2.15.0</gson.version>
-    <pcollections.version>5.0.0</pcollections.version>
+    <pcollections.version>6.0.0</pcollections.version>
     <!-- Version 3 needs Jackson 3, and Kafka's libraries need Jackson 2. -->
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -272,7 +279,14 @@
       <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>${pcollections.version}</version></dependency>
       <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><version>${jose4j.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
-      <!-- Newer than the one that kafka-clients brings. -->
+      <!-- Newer than those that Kafka, Wire and the JSON Schema validator bring. -->
+      <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>
+      <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
+      <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>${caffeine.version}</version></dependency>
+      <dependency><groupId>com.dynatrace.hash4j</groupId><artifactId>hash4j</artifactId><version>${hash4j.version}</version></dependency>
+      <dependency><groupId>com.ethlo.time</groupId><artifactId>itu</artifactId><version>${itu.version}</version></dependency>
+      <dependency><groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-stdlib</artifactId><version>${kotlin.version}</version></dependency>
+      <dependency><groupId>com.squareup.okio</groupId><artifactId>okio-jvm</artifactId><version>${okio.version}</version></dependency>
       <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>${snappy.version}</version></dependency>
       <dependency>
         <groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><version>${aws-sdk.version}</version>

@@ -12,8 +12,6 @@
   <properties>
     <jar.skipIfEmpty>true</jar.skipIfEmpty>
     <maven.install.skip>true</maven.install.skip>
-    <!-- Once this is kafka.version, FileSource can drop its subclasses. -->
-    <connect-file.version>4.3.2</connect-file.version>
   </properties>
 
   <dependencies>
@@ -58,7 +56,7 @@
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>connect-file</artifactId>
-      <version>${connect-file.version}</version>
+      <version>${kafka.version}</version>
       <scope>test</scope>
     </dependency>
     <!-- Apache Kafka's own broker, as the program that the differential test asks the same as ours. -->

@@ -5,9 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.connect.cli.ConnectDistributed;
-import org.apache.kafka.connect.connector.Task;
 import org.apache.kafka.connect.file.FileStreamSourceConnector;
-import org.apache.kafka.connect.file.FileStreamSourceTask;
 import org.apache.kafka.connect.runtime.Connect;
 import org.apache.kafka.connect.runtime.Herder;
 import org.apache.kafka.connect.runtime.distributed.DistributedHerder;
@@ -21,34 +19,9 @@ import org.apache.kafka.connect.util.FutureCallback;
 public final class FileSource implements AutoCloseable {
   static final String POSITIONS = "connect-offsets";
 
-  private static final String VERSION = "1";
   private static final String STRINGS = "org.apache.kafka.connect.storage.StringConverter";
 
   private final Connect<DistributedHerder> worker;
-
-  /**
-   * Kafka's file source, unchanged but for its version. It would look that up in a class that the
-   * later kafka-clients of this build has moved.
-   */
-  public static final class Connector extends FileStreamSourceConnector {
-    @Override
-    public String version() {
-      return VERSION;
-    }
-
-    @Override
-    public Class<? extends Task> taskClass() {
-      return ConnectorTask.class;
-    }
-  }
-
-  /** The task of {@link Connector}. */
-  public static final class ConnectorTask extends FileStreamSourceTask {
-    @Override
-    public String version() {
-      return VERSION;
-    }
-  }
 
   /** Starts the worker, and with it the connectors that the cluster has. */
   FileSource(String bootstrap) {
@@ -78,7 +51,7 @@ public final class FileSource implements AutoCloseable {
             "name",
             topic,
             "connector.class",
-            Connector.class.getName(),
+            FileStreamSourceConnector.class.getName(),
             "file",
             file.toString(),
             "topic",
