@@ -45,7 +45,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("backups")
 class RestoredApplicationsIT {
-  private static final int BACKUPS = Integer.getInteger("tidemark.backups", 10);
   private static final int PARTITIONS = 3;
   private static final int MAX_TRIES = 3;
   private static final String PREFIX = "applications";
@@ -72,6 +71,8 @@ class RestoredApplicationsIT {
           Topic.TRANSACTION_STATE_TOPIC_NAME,
           LINES,
           Topic.GROUP_METADATA_TOPIC_NAME);
+
+  private static final int BACKUPS = Integer.getInteger("tidemark.backups", VICTIMS.size());
 
   private static final String CONFIG =
       """
