@@ -20,7 +20,6 @@ import java.util.function.LongUnaryOperator;
 import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -79,8 +78,7 @@ public final class GroupCoordination implements MetadataListener {
   private final int nodeId;
   private final GroupHeapUsage heapUsage;
   private final AddedPartitions added;
-  private final ShareGroupAges shareAges;
-  private final OffsetRetention retention;
+  private final AbandonedGroups abandoned;
   private final Map<String, String> properties;
   private final ToIntFunction<String> maxMessageBytes;
   private final Optional<Plugin<Authorizer>> authorizer;
@@ -121,9 +119,9 @@ public final class GroupCoordination implements MetadataListener {
             view,
             Boolean.parseBoolean(
                 properties.getOrDefault(GroupConfigs.READ_ADDED_PARTITIONS, "true").strip()));
-    this.shareAges = new ShareGroupAges(shard.clock());
-    this.heapUsage = new GroupHeapUsage(shard.clock(), maxHeapBytes, added, shareAges);
-    this.retention = new OffsetRetention(shard, heapUsage::isShort);
+    GroupAges ages = new GroupAges(shard.clock());
+    this.heapUsage = new GroupHeapUsage(shard.clock(), maxHeapBytes, added, ages);
+    this.abandoned = new AbandonedGroups(shard, heapUsage, ages, this::deleteGroups);
     this.partitions = partitions;
     this.view = view;
     this.shard = shard;
@@ -212,9 +210,8 @@ public final class GroupCoordination implements MetadataListener {
   }
 
   /** Deletes the given groups and their offsets. A group that is not empty is not deleted. */
-  public CompletableFuture<DeletableGroupResultCollection> deleteGroups(
-      RequestContext context, List<String> groupIds) {
-    return new GroupDeletion(lazy.get(), heapUsage, shard, context, groupIds).start();
+  public CompletableFuture<DeletableGroupResultCollection> deleteGroups(List<String> groupIds) {
+    return new GroupDeletion(lazy.get(), heapUsage, shard, groupIds).start();
   }
 
   /** See {@link ShardGroupCoordinator#initializedSharePartitions}. */
@@ -234,20 +231,10 @@ public final class GroupCoordination implements MetadataListener {
 
   /** Throws a retriable error if the group is new and the client has no share of the heap left. */
   public void checkCapacityFor(String groupId, String client) {
-    if (keepsOffsets() && heapUsage.isShortFor(groupId)) {
-      retention.makeRoom(this::expireUnused);
+    if (keepsOffsets() && heapUsage.isNew(groupId)) {
+      abandoned.makeRoom();
     }
     heapUsage.checkCapacityFor(groupId, client);
-  }
-
-  private CompletableFuture<?> expireUnused() {
-    ShardGroupCoordinator current = lazy.get();
-    return CompletableFuture.allOf(
-        Stream.concat(
-                led.all().stream().map(current::expireOffsets),
-                shareAges.olderThan(retention.retentionMs()).stream()
-                    .map(current::deleteShareGroup))
-            .toArray(CompletableFuture[]::new));
   }
 
   /** Whether offsets last as long as their topic. */
@@ -370,7 +357,7 @@ public final class GroupCoordination implements MetadataListener {
    */
   private ShardGroupCoordinator create() {
     Time time = new ShardTime(shard.clock());
-    GroupConfigs configs = GroupConfigs.of(properties, retention::retentionMs);
+    GroupConfigs configs = GroupConfigs.of(properties);
     GroupCoordinatorConfig config = configs.coordinator();
     GroupConfigManager groupConfigs = new GroupConfigManager(config, configs.share());
     ShardGroupCoordinator.Environment environment =

@@ -8,7 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResult;
 import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResultCollection;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.coordinator.group.ShardGroupCoordinator;
 
 /**
@@ -22,20 +21,14 @@ final class GroupDeletion {
   private final ShardGroupCoordinator coordinator;
   private final GroupHeapUsage usage;
   private final Shard shard;
-  private final RequestContext context;
   private final ArrayDeque<String> remaining;
   private final DeletableGroupResultCollection results;
 
   GroupDeletion(
-      ShardGroupCoordinator coordinator,
-      GroupHeapUsage usage,
-      Shard shard,
-      RequestContext context,
-      List<String> groupIds) {
+      ShardGroupCoordinator coordinator, GroupHeapUsage usage, Shard shard, List<String> groupIds) {
     this.coordinator = coordinator;
     this.usage = usage;
     this.shard = shard;
-    this.context = context;
     this.remaining = new ArrayDeque<>(groupIds);
     this.results = new DeletableGroupResultCollection(groupIds.size());
   }
@@ -68,9 +61,7 @@ final class GroupDeletion {
    */
   private CompletableFuture<Void> delete(List<String> groupIds, int stepsBefore) {
     if (stepsBefore == 0) {
-      return coordinator
-          .deleteGroups(context, groupIds)
-          .thenAccept(some -> some.forEach(results::add));
+      return coordinator.deleteGroups(groupIds).thenAccept(some -> some.forEach(results::add));
     }
     String large = groupIds.get(0);
     return coordinator

@@ -50,7 +50,7 @@ final class GroupHeapUsage {
   private final Clock clock;
   private final ClientBudget budget;
   private final AddedPartitions added;
-  private final ShareGroupAges shareAges;
+  private final GroupAges ages;
   private final Map<String, Map<String, TopicOffsets>> groups = new HashMap<>();
 
   /** The size of a Streams group's topology, or of a share group's partitions. */
@@ -73,9 +73,9 @@ final class GroupHeapUsage {
     }
   }
 
-  GroupHeapUsage(Clock clock, long maxBytes, AddedPartitions added, ShareGroupAges shareAges) {
+  GroupHeapUsage(Clock clock, long maxBytes, AddedPartitions added, GroupAges ages) {
     this.added = added;
-    this.shareAges = shareAges;
+    this.ages = ages;
     this.clock = clock;
     this.budget = new ClientBudget(maxBytes);
   }
@@ -85,8 +85,10 @@ final class GroupHeapUsage {
     return new GroupCoordinatorRecordSerde() {
       @Override
       public byte[] serializeKey(CoordinatorRecord record) {
+        if (record.value() != null) {
+          ages.stamp(record.value().message());
+        }
         Detour.onShard(() -> count(record));
-        shareAges.onRecord(record);
         if (record.key() instanceof OffsetCommitKey key
             && record.value() != null
             && record.value().message() instanceof OffsetCommitValue value) {
@@ -98,7 +100,6 @@ final class GroupHeapUsage {
       @Override
       public CoordinatorRecord deserialize(ByteBuffer key, @Nullable ByteBuffer value) {
         CoordinatorRecord record = super.deserialize(key, value);
-        shareAges.onRecord(record);
         Detour.onShard(() -> {
           count(record);
           if (record.key() instanceof OffsetCommitKey offset
@@ -130,11 +131,11 @@ final class GroupHeapUsage {
     throw Errors.COORDINATOR_NOT_AVAILABLE.exception(message);
   }
 
-  /** Whether a group with this id would be new, and the groups have nearly used up their share. */
-  boolean isShortFor(String groupId) {
-    return isShort() && !groups.containsKey(groupId);
+  boolean isNew(String groupId) {
+    return !groups.containsKey(groupId);
   }
 
+  /** Whether the groups have nearly used up their share. */
   boolean isShort() {
     return budget.isNearlyUsed();
   }
@@ -149,31 +150,30 @@ final class GroupHeapUsage {
   void removeIf(Predicate<String> unloaded) {
     groups.keySet().stream().filter(unloaded).toList().forEach(this::remove);
     added.forgetGroups(unloaded);
-    shareAges.forgetGroups(unloaded);
   }
 
   private void count(CoordinatorRecord record) {
     ApiMessage value = record.value() == null ? null : record.value().message();
-    if (record.key() instanceof OffsetCommitKey key) {
-      countOffset(key, (OffsetCommitValue) value);
-    } else if (record.key() instanceof GroupMetadataKey key) {
-      countGroup(key.group(), value != null);
-    } else if (record.key() instanceof ConsumerGroupMetadataKey key) {
-      countGroup(key.groupId(), value != null);
-    } else if (record.key() instanceof ShareGroupMetadataKey key) {
-      countGroup(key.groupId(), value != null);
-    } else if (record.key() instanceof StreamsGroupMetadataKey key) {
-      countGroup(key.groupId(), value != null);
-    } else if (record.key() instanceof StreamsGroupTopologyKey key) {
-      countExtra(
-          key.groupId(),
-          value == null
-              ? 0
-              : (long) TOPOLOGY_EXPANSION * value.size(new ObjectSerializationCache(), (short) 0));
-    } else if (record.key() instanceof ShareGroupStatePartitionMetadataKey key) {
-      countExtra(
-          key.groupId(),
-          value instanceof ShareGroupStatePartitionMetadataValue state ? bytesOf(state) : 0);
+    switch (record.key()) {
+      case OffsetCommitKey key -> countOffset(key, (OffsetCommitValue) value);
+      case GroupMetadataKey key -> countGroup(key.group(), value);
+      case ConsumerGroupMetadataKey key -> countGroup(key.groupId(), value);
+      case ShareGroupMetadataKey key -> countGroup(key.groupId(), value);
+      case StreamsGroupMetadataKey key -> countGroup(key.groupId(), value);
+      case StreamsGroupTopologyKey key ->
+          countExtra(
+              key.groupId(),
+              value == null
+                  ? 0
+                  : (long) TOPOLOGY_EXPANSION
+                      * value.size(new ObjectSerializationCache(), (short) 0));
+      case ShareGroupStatePartitionMetadataKey key -> {
+        ages.onRecord(key.groupId(), value);
+        countExtra(
+            key.groupId(),
+            value instanceof ShareGroupStatePartitionMetadataValue state ? bytesOf(state) : 0);
+      }
+      default -> {}
     }
   }
 
@@ -181,9 +181,10 @@ final class GroupHeapUsage {
    * Counts a group's record or tombstone. A group that still has offsets stays counted, because a
    * change of group protocol also writes a tombstone.
    */
-  private void countGroup(String groupId, boolean exists) {
+  private void countGroup(String groupId, @Nullable ApiMessage value) {
+    ages.onRecord(groupId, value);
     Map<String, TopicOffsets> topics = add(groupId);
-    if (!exists && topics.isEmpty()) {
+    if (value == null && topics.isEmpty()) {
       remove(groupId);
     }
   }
@@ -206,6 +207,7 @@ final class GroupHeapUsage {
     if (key.partition() < 0 || (value == null && !groups.containsKey(key.group()))) {
       return;
     }
+    ages.onRecord(key.group(), value);
     Map<String, TopicOffsets> topics = add(key.group());
     TopicOffsets offsets = topics.computeIfAbsent(key.topic(), topic -> new TopicOffsets());
     long bytesBefore = offsets.bytes();
@@ -229,6 +231,7 @@ final class GroupHeapUsage {
   }
 
   private void remove(String groupId) {
+    ages.forget(groupId);
     countExtra(groupId, 0);
     Map<String, TopicOffsets> topics = requireNonNull(groups.remove(groupId));
     long offsetBytes = topics.values().stream().mapToLong(TopicOffsets::bytes).sum();

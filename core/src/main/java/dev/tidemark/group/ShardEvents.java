@@ -18,7 +18,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotCoordinatorException;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorEvent;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorEventProcessor;
-import org.apache.kafka.coordinator.group.ShardGroupCoordinator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,8 +67,8 @@ final class ShardEvents implements CoordinatorEventProcessor {
           .map(name -> "(name=" + name + ")")
           .toList();
 
-  /** Part of the names of the events that expire offsets and groups by the wall clock. */
-  private static final String EXPIRATION = "=" + ShardGroupCoordinator.EXPIRATION + ")";
+  /** Part of the name of the periodic event that expires offsets and groups by the wall clock. */
+  private static final String EXPIRATION = "key=expire-group-metadata)";
 
   private static final long EXPIRATION_RETRY_MS = 1_000;
 
@@ -105,7 +104,7 @@ final class ShardEvents implements CoordinatorEventProcessor {
     }
   }
 
-  /** Kafka's expiry of groups and offsets, by the cautious clock. */
+  /** Kafka's periodic expiry of groups and offsets, by the cautious clock. */
   private record Expiration(CoordinatorEvent event) implements CoordinatorEvent {
     @Override
     public TopicPartition key() {

@@ -3,7 +3,6 @@ package dev.tidemark.metadata;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.LongSupplier;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
@@ -22,11 +21,6 @@ public record GroupConfigs(
 
   /** Throws IllegalArgumentException or KafkaException if values contradict each other. */
   public static GroupConfigs of(Map<String, String> properties) {
-    return of(properties, () -> Long.MAX_VALUE);
-  }
-
-  /** {@code defaultRetentionMs} applies to offsets unless the properties have their retention. */
-  public static GroupConfigs of(Map<String, String> properties, LongSupplier defaultRetentionMs) {
     Map<String, String> coordinator = only(properties, GroupCoordinatorConfig.CONFIG_DEF);
     // Default to the minimum interval: Kafka measures it on the wall clock, so a clock that steps
     // back would stall all rebalances.
@@ -44,7 +38,7 @@ public record GroupConfigs(
           public long offsetsRetentionMs() {
             return coordinator.containsKey(OFFSETS_RETENTION_MINUTES)
                 ? super.offsetsRetentionMs()
-                : defaultRetentionMs.getAsLong();
+                : Long.MAX_VALUE;
           }
         },
         ShareGroupConfig.fromProps(share),

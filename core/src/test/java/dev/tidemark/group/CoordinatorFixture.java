@@ -139,10 +139,18 @@ final class CoordinatorFixture {
   }
 
   Errors commit(String group, long offset) {
+    return commit(group, 0, offset);
+  }
+
+  Errors commit(String group, int index, long offset) {
     var topic =
         new OffsetCommitRequestTopic()
             .setName("t0")
-            .setPartitions(List.of(new OffsetCommitRequestPartition().setCommittedOffset(offset)));
+            .setPartitions(
+                List.of(
+                    new OffsetCommitRequestPartition()
+                        .setPartitionIndex(index)
+                        .setCommittedOffset(offset)));
     var request = new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(topic));
     var error =
         groups

@@ -156,6 +156,19 @@ class NothingSkippedTest {
   }
 
   @Test
+  void aGroupThatStillRunsKeepsTheOffsetOfAQuietPartition() {
+    node.addPartition(1);
+    node.commit("g", 1, 5);
+    passDays(8);
+    node.commit(7);
+
+    assertThatThrownBy(() -> IntStream.range(0, 100).forEach(i -> useNewGroup("leaked " + i)))
+        .isInstanceOf(CoordinatorNotAvailableException.class);
+
+    assertThat(node.offsets("g", 2)).containsExactly(7L, 5L);
+  }
+
+  @Test
   void aClientThatLeaksGroupsCostsNoOtherItsOffsetsWithinAWeek() {
     node.commit(7);
     passDays(6);

@@ -20,7 +20,7 @@ public final class DeleteGroupsHandler implements RequestHandler {
     List<String> ids = request.data(DeleteGroupsRequestData.class).groupsNames();
     GroupResponder.whenDone(
         request,
-        groups.deleteGroups(request.context(), ids),
+        groups.deleteGroups(ids),
         results -> new DeleteGroupsResponseData().setResults(results));
   }
 }

@@ -420,9 +420,9 @@ public enum PrivateField {
   CHANGED_AT(
       10_221,
       Release.SIXTH,
-      "ShareGroupMetadataValue ShareGroupStatePartitionMetadataValue",
+      "ConsumerGroupMetadataValue StreamsGroupMetadataValue ShareGroupMetadataValue ShareGroupStatePartitionMetadataValue",
       "int64",
-      "The wall time of the record, by which an abandoned share group expires."),
+      "The wall time of the record, by which an abandoned group expires."),
   SOFTWARE_VERSION(
       10_200,
       Release.THIRD,

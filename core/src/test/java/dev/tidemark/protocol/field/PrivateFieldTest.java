@@ -22,9 +22,11 @@ import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.protocol.types.BoundField;
 import org.apache.kafka.common.protocol.types.Schema;
 import org.apache.kafka.common.protocol.types.TaggedFields;
+import org.apache.kafka.coordinator.group.generated.ConsumerGroupMetadataValue;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitValue;
 import org.apache.kafka.coordinator.group.generated.ShareGroupMetadataValue;
 import org.apache.kafka.coordinator.group.generated.ShareGroupStatePartitionMetadataValue;
+import org.apache.kafka.coordinator.group.generated.StreamsGroupMetadataValue;
 import org.apache.kafka.coordinator.share.generated.ShareSnapshotValue;
 import org.apache.kafka.coordinator.share.generated.ShareUpdateValue;
 import org.apache.kafka.coordinator.transaction.generated.TransactionLogValue;
@@ -156,6 +158,8 @@ class PrivateFieldTest {
     }
     collectTags("TransactionLogValue", TransactionLogValue.SCHEMAS, kafka);
     collectTags("OffsetCommitValue", OffsetCommitValue.SCHEMAS, kafka);
+    collectTags("ConsumerGroupMetadataValue", ConsumerGroupMetadataValue.SCHEMAS, kafka);
+    collectTags("StreamsGroupMetadataValue", StreamsGroupMetadataValue.SCHEMAS, kafka);
     collectTags("ShareGroupMetadataValue", ShareGroupMetadataValue.SCHEMAS, kafka);
     collectTags(
         "ShareGroupStatePartitionMetadataValue",

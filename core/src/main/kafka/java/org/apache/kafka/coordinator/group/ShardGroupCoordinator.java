@@ -24,7 +24,6 @@ import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupRe
 import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResultCollection;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DeleteGroupsRequest;
-import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.LogContext;
@@ -62,9 +61,6 @@ public final class ShardGroupCoordinator {
    * partition.
    */
   public static final int SUBSCRIPTION_EPOCH = -1;
-
-  /** The key of Kafka's periodic expiry, and the name of {@link #expireOffsets}. */
-  public static final String EXPIRATION = GroupCoordinatorShard.GROUP_EXPIRATION_KEY;
 
   private static final Logger LOG = LoggerFactory.getLogger(ShardGroupCoordinator.class);
 
@@ -207,8 +203,8 @@ public final class ShardGroupCoordinator {
    * method, which deletes their state first but logs an error for each group whose partition is not
    * available.
    */
-  public CompletableFuture<List<DeletableGroupResult>> deleteGroups(
-      RequestContext context, List<String> groupIds) {
+  public CompletableFuture<List<DeletableGroupResult>> deleteGroups(List<String> groupIds) {
+    // Kafka does not use the context of a deletion.
     Map<Integer, List<String>> byPartition =
         groupIds.stream()
             .collect(
@@ -222,11 +218,11 @@ public final class ShardGroupCoordinator {
                         partitionOf(ids.get(0)),
                         shard ->
                             shard.deleteGroups(
-                                context,
+                                null,
                                 ids.stream()
                                     .filter(id -> !ShardInternals.isShareGroup(shard, id))
                                     .toList()))
-                    .thenCompose(others -> deleteShareGroups(context, ids, others))
+                    .thenCompose(others -> deleteShareGroups(ids, others))
                     .exceptionally(failure ->
                         DeleteGroupsRequest.getErrorResultCollection(
                             ids, deletionError(ids, failure))))
@@ -240,14 +236,14 @@ public final class ShardGroupCoordinator {
   }
 
   private CompletableFuture<DeletableGroupResultCollection> deleteShareGroups(
-      RequestContext context, List<String> groupIds, DeletableGroupResultCollection results) {
+      List<String> groupIds, DeletableGroupResultCollection results) {
     // One call each. Kafka removes a call's groups once all their state is deleted, which can be
     // after a group was used again.
     List<CompletableFuture<DeletableGroupResultCollection>> deletions =
         groupIds.stream()
             .distinct()
             .filter(id -> results.find(id) == null)
-            .map(id -> service.deleteGroups(context, List.of(id), BufferSupplier.NO_CACHING))
+            .map(id -> service.deleteGroups(null, List.of(id), BufferSupplier.NO_CACHING))
             .toList();
     return CompletableFuture.allOf(deletions.toArray(CompletableFuture[]::new))
         .thenApply(done -> {
@@ -255,12 +251,6 @@ public final class ShardGroupCoordinator {
               deletion -> deletion.join().forEach(one -> results.add(one.duplicate())));
           return results;
         });
-  }
-
-  /** Deletes a share group unless it has members. */
-  @SuppressWarnings("NullAway") // Kafka does not use the context
-  public CompletableFuture<?> deleteShareGroup(String groupId) {
-    return service.deleteGroups(null, List.of(groupId), BufferSupplier.NO_CACHING);
   }
 
   /** The partitions that a share group's members may be assigned, as committed. */
@@ -324,12 +314,6 @@ public final class ShardGroupCoordinator {
           return new CoordinatorResult<>(
               records, result, null, /* replayRecords= */ true, /* isAtomic= */ false);
         });
-  }
-
-  /** Deletes the offsets of one partition that are past their retention, and groups without any. */
-  public CompletableFuture<Void> expireOffsets(TopicPartition partition) {
-    return runtime.scheduleWriteOperation(
-        EXPIRATION, partition, GroupCoordinatorShard::cleanupGroupMetadata);
   }
 
   private static Errors deletionError(List<String> groupIds, Throwable failure) {
