@@ -38,10 +38,13 @@ import dev.tidemark.cli.topic.TopicCommand;
 import dev.tidemark.cli.transaction.TransactionCommand;
 import dev.tidemark.cli.user.UserCommand;
 import dev.tidemark.cli.verify.VerifyCommand;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Spec;
 
 /** The top-level {@code tidemark} command. */
@@ -52,49 +55,68 @@ import picocli.CommandLine.Spec;
     versionProvider = VersionText.class,
     scope = CommandLine.ScopeType.INHERIT)
 final class RootCommand implements Runnable {
-  private static final List<Class<?>> COMMANDS =
+  /** A section of the help. */
+  private record Section(String heading, List<Class<?>> commands) {}
+
+  private static final List<Section> SECTIONS =
       List.of(
-          DevCommand.class,
-          ServerCommand.class,
-          FormatCommand.class,
-          AllowNewClusterCommand.class,
-          BackupCommand.class,
-          RestoreCommand.class,
-          TopicCommand.class,
-          ProduceCommand.class,
-          ConsumeCommand.class,
-          SchemaCommand.class,
-          FenceCommand.class,
-          GroupCommand.class,
-          TransactionCommand.class,
-          ConfigCommand.class,
-          AclCommand.class,
-          UserCommand.class,
-          QuotaCommand.class,
-          ApplyCommand.class,
-          ExportCommand.class,
-          LogDirsCommand.class,
-          BrokerCommand.class,
-          BalanceCommand.class,
-          HealingCommand.class,
-          RemoteCommand.class,
-          ClusterIdCommand.class,
-          QuorumCommand.class,
-          FeatureCommand.class,
-          LinkCommand.class,
-          LostTailCommand.class,
-          ContractCommand.class,
-          DoctorCommand.class,
-          CatchUpCommand.class,
-          FailoverCommand.class,
-          RehearseCommand.class,
-          VerifyCommand.class,
-          LauncherCommand.Scenario.class,
-          LauncherCommand.Sim.class,
-          CompletionCommand.class,
-          RandomUuidCommand.class,
-          NodeLabelCommand.class,
-          RecordStartCommand.class);
+          new Section(
+              "Every day",
+              List.of(
+                  DevCommand.class,
+                  TopicCommand.class,
+                  ProduceCommand.class,
+                  ConsumeCommand.class,
+                  GroupCommand.class,
+                  SchemaCommand.class,
+                  ConfigCommand.class,
+                  ApplyCommand.class,
+                  ExportCommand.class,
+                  DoctorCommand.class)),
+          new Section(
+              "Nodes",
+              List.of(
+                  ServerCommand.class,
+                  FormatCommand.class,
+                  AllowNewClusterCommand.class,
+                  BrokerCommand.class,
+                  QuorumCommand.class,
+                  LogDirsCommand.class,
+                  BalanceCommand.class,
+                  HealingCommand.class,
+                  FeatureCommand.class,
+                  ClusterIdCommand.class)),
+          new Section("Security", List.of(UserCommand.class, AclCommand.class, QuotaCommand.class)),
+          new Section(
+              "Copies of the data",
+              List.of(
+                  BackupCommand.class,
+                  RestoreCommand.class,
+                  RemoteCommand.class,
+                  LinkCommand.class)),
+          new Section(
+              "Replication and failures",
+              List.of(
+                  ContractCommand.class,
+                  VerifyCommand.class,
+                  CatchUpCommand.class,
+                  FailoverCommand.class,
+                  RehearseCommand.class,
+                  LostTailCommand.class,
+                  TransactionCommand.class,
+                  FenceCommand.class)),
+          new Section(
+              "Tools",
+              List.of(
+                  LauncherCommand.Scenario.class,
+                  LauncherCommand.Sim.class,
+                  CompletionCommand.class,
+                  RandomUuidCommand.class,
+                  NodeLabelCommand.class,
+                  RecordStartCommand.class)));
+
+  private static final List<Class<?>> COMMANDS =
+      SECTIONS.stream().flatMap(section -> section.commands().stream()).toList();
 
   @Spec CommandSpec spec = CommandSpec.create();
 
@@ -107,13 +129,30 @@ final class RootCommand implements Runnable {
     List<Class<?>> needed =
         COMMANDS.stream()
             .filter(one -> one != CompletionCommand.class) // it describes all the others
-            .filter(one -> one.getAnnotation(Command.class).name().equals(first))
+            .filter(one -> nameOf(one).equals(first))
             .findFirst()
             .<List<Class<?>>>map(List::of)
             .orElse(COMMANDS);
     CommandLine parser = new CommandLine(new RootCommand());
     needed.forEach(parser::addSubcommand);
+    parser.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
+    parser.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, RootCommand::list);
     return parser;
+  }
+
+  private static String nameOf(Class<?> command) {
+    return command.getAnnotation(Command.class).name();
+  }
+
+  private static String list(CommandLine.Help help) {
+    StringBuilder text = new StringBuilder();
+    for (Section section : SECTIONS) {
+      Map<String, CommandLine.Help> commands = new LinkedHashMap<>(help.subcommands());
+      commands.keySet().retainAll(section.commands().stream().map(RootCommand::nameOf).toList());
+      text.append(help.createHeading("%n%s:%n", section.heading()))
+          .append(help.commandList(commands));
+    }
+    return text.toString();
   }
 
   @Override

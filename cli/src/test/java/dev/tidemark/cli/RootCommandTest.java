@@ -23,6 +23,17 @@ class RootCommandTest {
   }
 
   @Test
+  void theHelpListsTheDailyCommandsFirst() {
+    CommandLine root = RootCommand.parserFor(List.of("--help"));
+
+    assertThat(root.getUsageMessage())
+        .containsSubsequence("Every day:", "  topic ", "Nodes:", "  server ", "Tools:")
+        .doesNotContain("record-start");
+    assertThat(root.getSubcommands().get("topic").getUsageMessage())
+        .containsSubsequence("Commands:", "  create ");
+  }
+
+  @Test
   void nestedCommandsInheritTheHelpOptions() {
     CommandLine topic = RootCommand.parserFor(List.of("topic")).getSubcommands().get("topic");
     assertThat(topic.getSubcommands().get("list").getUsageMessage())
