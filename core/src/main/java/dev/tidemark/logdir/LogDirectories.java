@@ -116,18 +116,21 @@ public final class LogDirectories {
   private static void writeMetadata(
       Directory dir, int nodeId, Uuid directoryId, InitialVoters voters, Clock clock)
       throws IOException {
-    if (voters instanceof InitialVoters.Standalone standalone) {
-      try (SingleVoterLog log = new SingleVoterLog(dir, nodeId, directoryId, clock)) {
-        MetadataBootstrap.writeIfMissing(
-            log,
-            MetadataBootstrap.records(standalone.properties(), BootstrapRecords.read(dir)),
-            batch -> {});
+    switch (voters) {
+      case InitialVoters.Standalone standalone -> {
+        try (SingleVoterLog log = new SingleVoterLog(dir, nodeId, directoryId, clock)) {
+          MetadataBootstrap.writeIfMissing(
+              log,
+              MetadataBootstrap.records(standalone.properties(), BootstrapRecords.read(dir)),
+              batch -> {});
+        }
       }
-    } else if (voters instanceof InitialVoters.SelfOnly selfOnly) {
-      QuorumVoter self = new QuorumVoter(nodeId, directoryId, selfOnly.address());
-      writeVoters(dir, List.of(self), selfOnly.listenerName(), clock);
-    } else if (voters instanceof InitialVoters.Listed list) {
-      writeVoters(dir, list.voters(), list.listenerName(), clock);
+      case InitialVoters.SelfOnly selfOnly -> {
+        QuorumVoter self = new QuorumVoter(nodeId, directoryId, selfOnly.address());
+        writeVoters(dir, List.of(self), selfOnly.listenerName(), clock);
+      }
+      case InitialVoters.Listed list -> writeVoters(dir, list.voters(), list.listenerName(), clock);
+      case InitialVoters.Unknown _ -> {}
     }
   }
 

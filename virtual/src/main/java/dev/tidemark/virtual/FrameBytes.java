@@ -15,10 +15,9 @@ public final class FrameBytes {
     try {
       ByteBuffer all = ByteBuffer.allocate(frame.length());
       for (OutboundFrame.Part part : frame.parts()) {
-        if (part instanceof OutboundFrame.Bytes bytes) {
-          all.put(bytes.buffer().duplicate());
-        } else if (part instanceof OutboundFrame.Slice slice) {
-          copy(slice, all);
+        switch (part) {
+          case OutboundFrame.Bytes bytes -> all.put(bytes.buffer().duplicate());
+          case OutboundFrame.Slice slice -> copy(slice, all);
         }
       }
       return all.flip();

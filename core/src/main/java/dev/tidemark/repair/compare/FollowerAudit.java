@@ -169,19 +169,24 @@ final class FollowerAudit {
             outcome -> {
               if (!leader.isCurrent(follower)) {
                 end();
-              } else if (outcome instanceof Comparison.Match match) {
-                // What a joining follower skips stays unverified, and so is compared soon.
-                boolean verifies = match.isComplete() || purpose != Purpose.JOIN;
-                onMatch(
-                    new MatchedRange(
-                        startOffset, match.startOffset(), endOffset, verifies ? stableOffset : 0));
-                if (purpose == Purpose.FULL && match.isComplete()) {
-                  owner.onWholeLogMatched(leader);
+                return;
+              }
+              switch (outcome) {
+                case Comparison.Match match -> {
+                  // What a joining follower skips stays unverified, and so is compared soon.
+                  boolean verifies = match.isComplete() || purpose != Purpose.JOIN;
+                  onMatch(
+                      new MatchedRange(
+                          startOffset,
+                          match.startOffset(),
+                          endOffset,
+                          verifies ? stableOffset : 0));
+                  if (purpose == Purpose.FULL && match.isComplete()) {
+                    owner.onWholeLogMatched(leader);
+                  }
                 }
-              } else if (outcome instanceof Comparison.Difference difference) {
-                onDifference(difference);
-              } else if (outcome instanceof Comparison.Failure failure) {
-                onFailure(failure);
+                case Comparison.Difference difference -> onDifference(difference);
+                case Comparison.Failure failure -> onFailure(failure);
               }
             })
         .start();

@@ -59,22 +59,25 @@ public final class FollowerCalls {
 
   private void apply(PartitionFollower follower, PeerCall.Operation operation) {
     ReplicaMarks marks = follower.marks();
-    if (operation instanceof PeerCall.Confirm confirm) {
-      marks.onMatch(confirm.range());
-    } else if (operation instanceof PeerCall.ConfirmCopy copy) {
-      marks.onAllMatchBelow(copy.endOffset());
-    } else if (operation instanceof PeerCall.Differs differs) {
-      marks.onDifference(differs.offset());
-      if (differs.withdraws()) {
-        // Checkpoint first, or a crash would let the replica rejoin with its old verified offset.
-        int epoch = follower.leaderEpoch();
-        follower.afterCheckpoint(() -> withdrawals.add(follower.log().id(), epoch, List.of()));
+    switch (operation) {
+      case PeerCall.Confirm confirm -> marks.onMatch(confirm.range());
+      case PeerCall.ConfirmCopy copy -> marks.onAllMatchBelow(copy.endOffset());
+      case PeerCall.Differs differs -> {
+        marks.onDifference(differs.offset());
+        if (differs.withdraws()) {
+          // Checkpoint first, or a crash would let the replica rejoin with its old verified offset.
+          int epoch = follower.leaderEpoch();
+          follower.afterCheckpoint(() -> withdrawals.add(follower.log().id(), epoch, List.of()));
+        }
       }
-    } else if (operation instanceof PeerCall.Discard discard
-        && discard.generation() == marks.generation()) {
-      marks.nextGeneration();
-      marks.onDifference(discard.offset());
-      discard(follower, discard.offset());
+      case PeerCall.Discard discard -> {
+        if (discard.generation() == marks.generation()) {
+          marks.nextGeneration();
+          marks.onDifference(discard.offset());
+          discard(follower, discard.offset());
+        }
+      }
+      case PeerCall.Digest _ -> {} // changes nothing
     }
   }
 

@@ -105,13 +105,14 @@ public final class LocalConnection implements Connection {
   private static ByteBuffer copy(OutboundFrame frame) throws IOException {
     ByteBuffer all = ByteBuffer.allocate(frame.length());
     for (OutboundFrame.Part part : frame.parts()) {
-      if (part instanceof OutboundFrame.Bytes bytes) {
-        all.put(bytes.buffer().duplicate());
-      } else if (part instanceof OutboundFrame.Slice file) {
-        if (file.slice().read(all.slice(all.position(), file.length()), 0) < file.length()) {
-          throw new EOFException("the log was truncated during the read");
+      switch (part) {
+        case OutboundFrame.Bytes bytes -> all.put(bytes.buffer().duplicate());
+        case OutboundFrame.Slice file -> {
+          if (file.slice().read(all.slice(all.position(), file.length()), 0) < file.length()) {
+            throw new EOFException("the log was truncated during the read");
+          }
+          all.position(all.position() + file.length());
         }
-        all.position(all.position() + file.length());
       }
     }
     return all.position(Integer.BYTES).slice();
