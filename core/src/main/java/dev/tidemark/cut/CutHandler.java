@@ -8,16 +8,12 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 
-/** Handles DescribeLogDirs requests that carry a {@link CutField}, and passes on the others. */
-public record CutHandler(RequestHandler next, InterBroker peers, BrokerCut local)
-    implements RequestHandler {
+/** Handles DescribeLogDirs requests that carry a {@link CutField}. */
+public record CutHandler(InterBroker peers, BrokerCut local) implements RequestHandler {
   @Override
   public void handle(Request request) {
-    DescribeLogDirsRequestData data = request.data(DescribeLogDirsRequestData.class);
-    CutRequest step = CutField.requestIn(data);
-    if (CutField.stepIn(data) == null) {
-      next.handle(request);
-    } else if (step == null) {
+    CutRequest step = CutField.requestIn(request.data(DescribeLogDirsRequestData.class));
+    if (step == null) {
       request.fail(new InvalidRequestException("The partitions of the cut are malformed."));
     } else if (!ClusterFeatures.hasUpgradedFormat(peers.view().image())) {
       request.respond(CutField.response(CutResult.of(CutResult.Status.UNSUPPORTED)));

@@ -4,18 +4,15 @@ import dev.tidemark.env.Background;
 import dev.tidemark.env.Reply;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 
-/**
- * Handles DescribeLogDirs requests that carry a {@link SnapshotField}, and passes on the others.
- */
+/** Handles DescribeLogDirs requests that carry a {@link SnapshotField}. */
 public final class SnapshotHandler implements RequestHandler {
-  private final RequestHandler next;
   private final ReplicationMonitor monitor;
   private final Background background;
 
-  public SnapshotHandler(RequestHandler next, ReplicationMonitor monitor, Background background) {
-    this.next = next;
+  public SnapshotHandler(ReplicationMonitor monitor, Background background) {
     this.monitor = monitor;
     this.background = background;
   }
@@ -24,7 +21,7 @@ public final class SnapshotHandler implements RequestHandler {
   public void handle(Request request) {
     SnapshotQuery query = SnapshotField.queryIn(request.data(DescribeLogDirsRequestData.class));
     if (query == null) {
-      next.handle(request);
+      request.fail(new InvalidRequestException("The query for a snapshot is malformed."));
       return;
     }
     request.suspend(); // one page in memory per connection, however many requests it pipelines

@@ -11,6 +11,7 @@ import dev.tidemark.api.LeaderRouting;
 import dev.tidemark.api.LeasedRegistry;
 import dev.tidemark.api.ServingLease;
 import dev.tidemark.api.access.ApiRule;
+import dev.tidemark.api.access.PrivateCall;
 import dev.tidemark.api.admin.AlterReplicaLogDirsHandler;
 import dev.tidemark.api.admin.ConfigDescriptions;
 import dev.tidemark.api.admin.DescribeConfigsHandler;
@@ -56,15 +57,16 @@ import dev.tidemark.monitor.ReplicationMonitor;
 import dev.tidemark.monitor.SnapshotHandler;
 import dev.tidemark.network.AccessRule;
 import dev.tidemark.network.HandlerRegistry;
+import dev.tidemark.network.RequestHandler;
 import dev.tidemark.partition.BrokerOfflinePartitions;
 import dev.tidemark.partition.OfflinePartitions;
 import dev.tidemark.partition.Partitions;
 import dev.tidemark.partition.hosting.HostedLogs;
 import dev.tidemark.partition.move.LogDirMoveAccess;
 import dev.tidemark.partition.request.BrokerLostTails;
-import dev.tidemark.partition.request.LostTailAccess;
 import dev.tidemark.partition.request.PartitionRouter;
 import dev.tidemark.peer.InterBroker;
+import dev.tidemark.protocol.field.PrivateField;
 import dev.tidemark.repair.compare.CompareHandler;
 import dev.tidemark.repair.scrub.CheckHandler;
 import dev.tidemark.replica.PartitionReplica;
@@ -78,7 +80,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
@@ -218,31 +222,44 @@ final class Handlers {
       InterBroker brokers,
       PartitionRouter router,
       Supplier<List<LogDirStatus>> dirs) {
-    LostTailAccess tails = new BrokerLostTails(shards.map(DataShard::lostTails));
     ShardCalls<LogDirMoveAccess> moves = shards.map(shard -> shard.storage().logs().moves());
+    var describe = new DescribeLogDirsHandler(router, dirs, moves, data.timers());
+    var alter = new AlterReplicaLogDirsHandler(moves);
+    var tails = new LostTailHandler(new BrokerLostTails(shards.map(DataShard::lostTails)));
+    var cut = new CutHandler(brokers, new BrokerCut(shards.map(DataShard::cut), data.clock()));
+    var snapshot = new SnapshotHandler(monitor, data.background());
+    var check =
+        new CheckHandler(shards.map(shard -> shard.storage().scrubber()), data.background());
+    var compare =
+        new CompareHandler(
+            shards.map(shard -> shard.storage().comparer().followerCalls()),
+            shards.local().replication()::servesFollowersOn);
     registry
         .add(
             ApiKeys.DESCRIBE_LOG_DIRS,
             ApiRule.DESCRIBE_LOG_DIRS,
-            new CutHandler(
-                new LostTailHandler(
-                    new SnapshotHandler(
-                        new CheckHandler(
-                            new CompareHandler(
-                                new DescribeLogDirsHandler(router, dirs, moves, data.timers()),
-                                shards.map(shard -> shard.storage().comparer().followerCalls()),
-                                shards.local().replication()::servesFollowersOn),
-                            shards.map(shard -> shard.storage().scrubber()),
-                            data.background()),
-                        monitor,
-                        data.background()),
-                    tails),
-                brokers,
-                new BrokerCut(shards.map(DataShard::cut), data.clock())))
+            request -> {
+              RequestHandler handler =
+                  switch (PrivateCall.of(request.data(DescribeLogDirsRequestData.class))) {
+                    case NONE -> describe;
+                    case CUT -> cut;
+                    case LOST_TAIL -> tails;
+                    case SNAPSHOT -> snapshot;
+                    case RANGE_CHECK -> check;
+                    case COMPARISON -> compare;
+                    case SEVERAL ->
+                        one ->
+                            one.fail(
+                                new InvalidRequestException("A request may carry only one call."));
+                  };
+              handler.handle(request);
+            })
         .add(
             ApiKeys.ALTER_REPLICA_LOG_DIRS,
             ApiRule.ALTER_REPLICA_LOG_DIRS,
-            new LostTailHandler(new AlterReplicaLogDirsHandler(moves), tails));
+            request ->
+                (PrivateField.LOST_TAIL.isIn(request.body().data()) ? tails : alter)
+                    .handle(request));
   }
 
   private WaitLimit controllerWait(BooleanSupplier isWorthWaiting) {

@@ -1,6 +1,7 @@
 package dev.tidemark.api.access;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.apache.kafka.common.acl.AclOperation.ALTER;
 import static org.apache.kafka.common.acl.AclOperation.CLUSTER_ACTION;
 import static org.apache.kafka.common.acl.AclOperation.DELETE;
@@ -10,13 +11,10 @@ import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
 import dev.tidemark.acl.Permissions;
 import dev.tidemark.cut.CutField;
-import dev.tidemark.cut.CutRequest;
 import dev.tidemark.network.AccessRule;
 import dev.tidemark.network.Request;
 import dev.tidemark.protocol.field.LostTailField;
-import dev.tidemark.repair.compare.CompareField;
 import dev.tidemark.repair.scrub.CheckField;
-import dev.tidemark.repair.scrub.CheckQuery;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -30,28 +28,30 @@ final class LogDirRules {
 
   static boolean describe(Request request, Permissions caller) {
     DescribeLogDirsRequestData data = request.data(DescribeLogDirsRequestData.class);
-    if (CompareField.isIn(data) && !AccessRule.cluster(CLUSTER_ACTION).admit(request, caller)) {
-      return false;
+    return switch (PrivateCall.of(data)) {
+      case NONE, SNAPSHOT, SEVERAL -> AccessRule.cluster(DESCRIBE).admit(request, caller);
+      case COMPARISON -> AccessRule.cluster(CLUSTER_ACTION).admit(request, caller);
+      case CUT ->
+          AccessRule.cluster(
+                  requireNonNull(CutField.stepIn(data)).isFromBackup() ? ALTER : CLUSTER_ACTION)
+              .admit(request, caller);
+      case LOST_TAIL ->
+          lostTails(request, caller, requireNonNull(LostTailField.commandIn(data)), DESCRIBE, READ);
+      case RANGE_CHECK -> rangeCheck(request, caller, data);
+    };
+  }
+
+  private static boolean rangeCheck(
+      Request request, Permissions caller, DescribeLogDirsRequestData data) {
+    if (caller.hasOnCluster(CLUSTER_ACTION)) {
+      return true; // a broker that repairs replicas
     }
-    CutRequest.Step step = CutField.stepIn(data);
-    if (step != null) {
-      // Its handler then ignores the other fields.
-      return AccessRule.cluster(step.isFromBackup() ? ALTER : CLUSTER_ACTION)
-          .admit(request, caller);
-    }
-    String lostTailCommand = LostTailField.commandIn(data);
-    if (lostTailCommand != null) {
-      return lostTails(request, caller, lostTailCommand, DESCRIBE, READ);
-    }
-    CheckQuery check = CheckField.queryIn(data);
-    if ((check != null || CompareField.isIn(data)) && caller.hasOnCluster(CLUSTER_ACTION)) {
-      return true; // a broker that repairs or compares replicas
-    }
-    // A range check also needs READ on the topic, since the checksum of a single batch can reveal
-    // its records. READ does not cover the records above the high watermark.
+    // It also needs READ on the topic, since the checksum of a single batch can reveal its records.
+    // READ does not cover the records above the high watermark.
     CheckField.limitToCommitted(data);
+    String topic = requireNonNull(CheckField.queryIn(data)).topic();
     return AccessRule.cluster(DESCRIBE).admit(request, caller)
-        && (check == null || Filter.require(request, caller.check(READ, TOPIC, check.topic())));
+        && Filter.require(request, caller.check(READ, TOPIC, topic));
   }
 
   static boolean alter(Request request, Permissions caller) {

@@ -1,5 +1,7 @@
 package dev.tidemark.api.admin;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.tidemark.env.Reply;
 import dev.tidemark.network.Request;
 import dev.tidemark.network.RequestHandler;
@@ -24,22 +26,15 @@ public final class LostTailHandler implements RequestHandler {
   private static final Pattern READ = Pattern.compile("read (\\S+) (\\d{1,9}) (\\S+) (\\d{1,18})");
   private static final Pattern DROP = Pattern.compile("drop (\\S+) (\\d{1,9}) (\\S+)");
 
-  private final RequestHandler delegate;
   private final LostTailAccess tails;
 
-  /** {@code delegate} handles the ordinary Kafka requests, which lack the field. */
-  public LostTailHandler(RequestHandler delegate, LostTailAccess tails) {
-    this.delegate = delegate;
+  public LostTailHandler(LostTailAccess tails) {
     this.tails = tails;
   }
 
   @Override
   public void handle(Request request) {
-    String command = LostTailField.commandIn(request.body().data());
-    if (command == null) {
-      delegate.handle(request);
-      return;
-    }
+    String command = requireNonNull(LostTailField.commandIn(request.body().data()));
     boolean isChange = request.api() == ApiKeys.ALTER_REPLICA_LOG_DIRS;
     execute(
         command,

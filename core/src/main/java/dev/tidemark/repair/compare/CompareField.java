@@ -49,11 +49,6 @@ public final class CompareField {
 
   private CompareField() {}
 
-  /** Whether the request has the field. */
-  public static boolean isIn(DescribeLogDirsRequestData request) {
-    return PrivateField.COMPARISON.isIn(request);
-  }
-
   static DescribeLogDirsRequestData request(Calls calls) {
     int bytes =
         calls.calls().stream().mapToInt(one -> MAX_CALL_BYTES + one.id().topic().length()).sum();
@@ -69,21 +64,23 @@ public final class CompareField {
   }
 
   private static void write(PeerCall.Operation operation, ByteBuffer to) {
-    if (operation instanceof PeerCall.Digest digest) {
-      DigestQuery query = digest.query();
-      to.put(DIGEST).put(code(query.kind()));
-      to.putLong(query.startOffset()).putLong(query.endOffset()).putLong(query.horizon());
-      to.putInt(query.parts()).putLong(query.compactedBelow());
-    } else if (operation instanceof PeerCall.Confirm confirm) {
-      MatchedRange range = confirm.range();
-      to.put(CONFIRM).putLong(range.startOffset()).putLong(range.comparedStartOffset());
-      to.putLong(range.endOffset()).putLong(range.stableOffset());
-    } else if (operation instanceof PeerCall.Differs differs) {
-      to.put(DIFFERS).putLong(differs.offset()).put((byte) (differs.withdraws() ? 1 : 0));
-    } else if (operation instanceof PeerCall.Discard discard) {
-      to.put(DISCARD).putLong(discard.offset()).putInt(discard.generation());
-    } else if (operation instanceof PeerCall.ConfirmCopy copy) {
-      to.put(CONFIRM_COPY).putLong(copy.endOffset());
+    switch (operation) {
+      case PeerCall.Digest digest -> {
+        DigestQuery query = digest.query();
+        to.put(DIGEST).put(code(query.kind()));
+        to.putLong(query.startOffset()).putLong(query.endOffset()).putLong(query.horizon());
+        to.putInt(query.parts()).putLong(query.compactedBelow());
+      }
+      case PeerCall.Confirm confirm -> {
+        MatchedRange range = confirm.range();
+        to.put(CONFIRM).putLong(range.startOffset()).putLong(range.comparedStartOffset());
+        to.putLong(range.endOffset()).putLong(range.stableOffset());
+      }
+      case PeerCall.Differs differs ->
+          to.put(DIFFERS).putLong(differs.offset()).put((byte) (differs.withdraws() ? 1 : 0));
+      case PeerCall.Discard discard ->
+          to.put(DISCARD).putLong(discard.offset()).putInt(discard.generation());
+      case PeerCall.ConfirmCopy copy -> to.put(CONFIRM_COPY).putLong(copy.endOffset());
     }
   }
 

@@ -10,30 +10,21 @@ import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Handles DescribeLogDirs requests that carry a {@link CompareField}, and passes on the others. */
+/** Handles DescribeLogDirs requests that carry a {@link CompareField}. */
 public final class CompareHandler implements RequestHandler {
-  private final RequestHandler next;
   private final ShardCalls<FollowerCalls> shards;
   private final BiPredicate<Integer, String> isInterBroker;
 
   /** {@code isInterBroker} says whether a broker may send replication requests to a listener. */
   public CompareHandler(
-      RequestHandler next,
-      ShardCalls<FollowerCalls> shards,
-      BiPredicate<Integer, String> isInterBroker) {
-    this.next = next;
+      ShardCalls<FollowerCalls> shards, BiPredicate<Integer, String> isInterBroker) {
     this.shards = shards;
     this.isInterBroker = isInterBroker;
   }
 
   @Override
   public void handle(Request request) {
-    DescribeLogDirsRequestData data = request.data(DescribeLogDirsRequestData.class);
-    if (!CompareField.isIn(data)) {
-      next.handle(request);
-      return;
-    }
-    CompareField.Calls calls = CompareField.callsIn(data);
+    CompareField.Calls calls = CompareField.callsIn(request.data(DescribeLogDirsRequestData.class));
     if (calls == null || calls.calls().isEmpty()) {
       request.respond(
           new DescribeLogDirsResponseData().setErrorCode(Errors.INVALID_REQUEST.code()));

@@ -1,5 +1,7 @@
 package dev.tidemark.repair.scrub;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.tidemark.env.Background;
 import dev.tidemark.env.Reply;
 import dev.tidemark.log.check.RangeCheck;
@@ -9,25 +11,20 @@ import dev.tidemark.shard.ShardCalls;
 import java.util.Optional;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 
-/** Handles DescribeLogDirs requests that carry a {@link CheckField}, and passes on the others. */
+/** Handles DescribeLogDirs requests that carry a {@link CheckField}. */
 public final class CheckHandler implements RequestHandler {
-  private final RequestHandler next;
   private final ShardCalls<Scrubber> scrubbers;
   private final Background background;
 
-  public CheckHandler(RequestHandler next, ShardCalls<Scrubber> scrubbers, Background background) {
-    this.next = next;
+  public CheckHandler(ShardCalls<Scrubber> scrubbers, Background background) {
     this.scrubbers = scrubbers;
     this.background = background;
   }
 
   @Override
   public void handle(Request request) {
-    CheckQuery query = CheckField.queryIn(request.data(DescribeLogDirsRequestData.class));
-    if (query == null) {
-      next.handle(request);
-      return;
-    }
+    CheckQuery query =
+        requireNonNull(CheckField.queryIn(request.data(DescribeLogDirsRequestData.class)));
     request.suspend(); // one scan per connection, however many requests it pipelines
     scrubbers.<Optional<RangeCheck>>call(
         scrubbers.placement().ownerOf(query.topic(), query.partition()),

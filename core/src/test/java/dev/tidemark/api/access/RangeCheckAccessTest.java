@@ -1,5 +1,6 @@
 package dev.tidemark.api.access;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.apache.kafka.common.resource.ResourceType.CLUSTER;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +9,7 @@ import dev.tidemark.log.check.RangeCheck;
 import dev.tidemark.node.SimBroker;
 import dev.tidemark.node.SimClient;
 import dev.tidemark.node.SimExchange;
+import dev.tidemark.protocol.field.PrivateField;
 import dev.tidemark.repair.scrub.CheckField;
 import dev.tidemark.repair.scrub.CheckQuery;
 import dev.tidemark.replica.PartitionReplica;
@@ -57,6 +59,18 @@ class RangeCheckAccessTest {
     SimExchange sent = node.send(new DescribeLogDirsRequest(data, CheckField.VERSION));
     node.advanceMs(100);
     return CheckField.checkIn(sent.response().data());
+  }
+
+  @Test
+  void aRequestWithASecondCallIsRejected() {
+    client.create(TOPIC);
+    var data = CheckField.request(new CheckQuery(TOPIC, 0, 0, 1, true));
+    PrivateField.LOST_TAIL.put(data, "list".getBytes(UTF_8));
+
+    SimExchange sent = node.send(new DescribeLogDirsRequest(data, CheckField.VERSION));
+    node.advanceMs(100);
+
+    assertThat(sent.response().errorCounts()).containsOnlyKeys(Errors.INVALID_REQUEST);
   }
 
   @Test
