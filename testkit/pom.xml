@@ -85,6 +85,26 @@
       <resource><directory>../licenses</directory><targetPath>META-INF/licenses</targetPath></resource>
     </resources>
     <plugins>
+      <!-- An earlier build may have unpacked other versions of the libraries. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <version>${clean-plugin.version}</version>
+        <executions>
+          <execution>
+            <id>remove-old-engine</id>
+            <phase>prepare-package</phase>
+            <goals><goal>clean</goal></goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset><directory>${project.build.outputDirectory}/tidemark-engine</directory></fileset>
+                <fileset><directory>${project.build.directory}/dependency-maven-plugin-markers</directory></fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

@@ -26,7 +26,8 @@ public final class EnginePack {
 
   /** The Bouncy Castle packages that are not needed to read a private key or make a certificate. */
   private static final Pattern UNUSED =
-      Pattern.compile("org/bouncycastle/(cades|cbor|cmc|cms|dvcs|eac|est|its|mime|oer|pkix|tsp)/");
+      Pattern.compile(
+          "org/bouncycastle/(cades|cbor|cmc|cms|dvcs|eac|est|its|mime|oer|pkix|tsp)/(?!CMSException)");
 
   private EnginePack() {}
 
@@ -52,7 +53,6 @@ public final class EnginePack {
       }
     }
     gatherSchemas(engine);
-    Files.deleteIfExists(engine.resolve(FILE)); // left by the last build, which had other classes
   }
 
   private static List<Path> classFiles(Path root) throws IOException {
@@ -74,14 +74,11 @@ public final class EnginePack {
     }
   }
 
-  /**
-   * Moves libraries' classes into a file that RareClasses reads. Does nothing if an earlier build
-   * has already moved them.
-   */
+  /** Moves libraries' classes into a file that RareClasses reads. */
   private static void gatherRare(Path engine, String packed, String... libraries)
       throws IOException {
     Map<String, byte[]> classes = new TreeMap<>();
-    for (Path library : Stream.of(libraries).map(engine::resolve).filter(Files::exists).toList()) {
+    for (Path library : Stream.of(libraries).map(engine::resolve).toList()) {
       for (Path file : classFiles(library)) {
         ClassReader reader = new ClassReader(Files.readAllBytes(file));
         if (!UNUSED.matcher(reader.getClassName()).lookingAt()) {
@@ -96,9 +93,7 @@ public final class EnginePack {
         }
       }
     }
-    if (!classes.isEmpty()) {
-      writeClasses(engine.resolve(packed), classes);
-    }
+    writeClasses(engine.resolve(packed), classes);
   }
 
   private static void gatherSchemas(Path engine) throws IOException {
