@@ -119,8 +119,8 @@
             <phase>prepare-package</phase>
             <goals><goal>unpack-dependencies</goal></goals>
             <configuration>
-              <!-- Of Kafka's broker, the engine uses only the package kafka.server.share. Of OpenTelemetry, Kafka uses only the metrics. Of the common protos, the registry reads only the sources under google/type. -->
-              <excludes>%regex[kafka.(?!server.share).*[.]class],%regex[com.google.(api|apps|cloud|geo|logging|longrunning|rpc|shopping|type)[/\\].*],%regex[google.(?!type).*[.]proto],%regex[.*[.]kotlin_(builtins|module)],%regex[.*opentelemetry.proto.(collector|trace|logs|profiles).*],module-info.class,META-INF/versions/**,META-INF/maven/**/pom.xml,META-INF/native-image/**,META-INF/MANIFEST.MF,META-INF/*.SF,META-INF/*.DSA,META-INF/*.RSA,META-INF/services/java.security.Provider,META-INF/LICENSE*,META-INF/NOTICE*,LICENSE*,NOTICE*</excludes>
+              <!-- Of Kafka's broker, the engine uses only the package kafka.server.share. Of OpenTelemetry, Kafka uses only the metrics. Of the common protos, the registry reads only the sources under google/type. Java 25 does not run on 32-bit x86. -->
+              <excludes>%regex[kafka.(?!server.share).*[.]class],%regex[com.google.(api|apps|cloud|geo|logging|longrunning|rpc|shopping|type)[/\\].*],%regex[google.(?!type).*[.]proto],%regex[.*[.]kotlin_(builtins|module)],%regex[.*opentelemetry.proto.(collector|trace|logs|profiles).*],**/x86/**,**/i386/**,module-info.class,META-INF/versions/**,META-INF/maven/**/pom.xml,META-INF/native-image/**,META-INF/MANIFEST.MF,META-INF/*.SF,META-INF/*.DSA,META-INF/*.RSA,META-INF/services/java.security.Provider,META-INF/LICENSE*,META-INF/NOTICE*,LICENSE*,NOTICE*</excludes>
               <outputDirectory>${project.build.outputDirectory}/tidemark-engine</outputDirectory>
             </configuration>
           </execution>

@@ -67,7 +67,7 @@ final class ArgumentFiles {
     open.remove(file.getAbsolutePath());
   }
 
-  private final class Line {
+  private static final class Line {
     private final String text;
     private final String origin;
     private int at;
