@@ -26,7 +26,10 @@ final class Masking {
           "directoryId",
           "controllerId");
 
-  private static final Set<String> NO_IDS = Set.of("", "-1", "0", "AAAAAAAAAAAAAAAAAAAAAA");
+  private static final String FIRST_PRODUCER_ID = "<first producerId>";
+
+  private static final Set<String> NO_IDS =
+      Set.of(FIRST_PRODUCER_ID, "", "-1", "0", "AAAAAAAAAAAAAAAAAAAAAA");
 
   /** Text fields that hold addresses or broker-specific wording. */
   private static final Set<String> TEXTS =
@@ -71,6 +74,12 @@ final class Masking {
 
   private JsonNode masked(String field, JsonNode node) {
     if (node instanceof ObjectNode object) {
+      if (!hasProducerId
+          && object.path("errorCode").asInt() == 0
+          && object.path("producerId").asLong(-1) >= 0) {
+        hasProducerId = true; // Kafka's is 0, which is also the field's default in an error
+        object.put("producerId", FIRST_PRODUCER_ID);
+      }
       for (Map.Entry<String, JsonNode> entry : object.properties()) {
         entry.setValue(masked(entry.getKey(), entry.getValue()));
       }
@@ -107,10 +116,6 @@ final class Masking {
     }
     if (field.equals("topicId")) {
       return TextNode.valueOf(topics.getOrDefault(text, text));
-    }
-    if (field.equals("producerId") && !hasProducerId && value.asLong() >= 0) {
-      hasProducerId = true; // Kafka's is 0, which is also the field's default in an error
-      return TextNode.valueOf("<first producerId>");
     }
     if (IDS.contains(field)) {
       return NO_IDS.contains(text)
