@@ -9,6 +9,7 @@ import dev.tidemark.replica.PartitionLeader;
 import dev.tidemark.sim.ClusterNode;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,10 @@ final class RecoveredLogs {
   private final Violations violations;
   private final CommittedMetadata metadata;
   private final Map<ReplicaId, LogBeforeCrash> ended = new HashMap<>();
+
+  /** The last batches of the replicas that were reassigned away. */
+  private final Map<ReplicaId, List<BatchCursor.BatchId>> movedAway = new HashMap<>();
+
   private final Map<LogId, List<LostRecords.Range>> lost = new HashMap<>();
 
   RecoveredLogs(Violations violations, CommittedMetadata metadata) {
@@ -126,6 +131,7 @@ final class RecoveredLogs {
     LogBeforeCrash before = ended.remove(new ReplicaId(nodeId, id));
     if (before != null) {
       recordLost(id, before.safeEndOffset, before.batches, nodeId);
+      movedAway.put(new ReplicaId(nodeId, id), before.batches);
     }
   }
 
@@ -134,6 +140,7 @@ final class RecoveredLogs {
     List<BatchCursor.BatchId> batches = batches(open.log.dir());
     if (batches != null) {
       recordLost(open.log.id(), open.safeEndOffset(), batches, nodeId);
+      movedAway.put(new ReplicaId(nodeId, open.log.id()), batches);
     }
   }
 
@@ -194,6 +201,10 @@ final class RecoveredLogs {
     if (before == null || recovered == null) {
       return;
     }
+    if (isEarlierReplica(new ReplicaId(node.id(), log.id()), before, recovered)) {
+      recordLost(log.id(), 0, before.batches, node.id());
+      return;
+    }
     long end = log.logEndOffset();
     while (endsWithOwnMarker(node, log, before, recovered)) {
       end--;
@@ -228,6 +239,19 @@ final class RecoveredLogs {
                   summary(recovered),
                   before.lostPower ? "power loss" : "kill"));
     }
+  }
+
+  /**
+   * Whether a power loss has undone the removal of the node's earlier replica, and the creation of
+   * one that had synced nothing. The node is then as if it had been down during both reassignments.
+   */
+  private boolean isEarlierReplica(
+      ReplicaId id, LogBeforeCrash before, List<BatchCursor.BatchId> recovered) {
+    return before.lostPower
+        && before.syncedEndOffset == 0
+        && !recovered.isEmpty()
+        && Collections.indexOfSubList(before.batches, recovered) != 0
+        && Collections.indexOfSubList(movedAway.getOrDefault(id, List.of()), recovered) == 0;
   }
 
   /**
