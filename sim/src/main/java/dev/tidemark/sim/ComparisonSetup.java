@@ -29,6 +29,9 @@ final class ComparisonSetup {
   /** A replica rightly waits this long for a record that another node's clock has stamped. */
   private static final long MAX_CLOCK_SPREAD_MS = 21 * 60_000;
 
+  /** How long all cleaners must have kept up before a copy is expected to be confirmed. */
+  private static final long MAX_MARK_PAUSE_MS = 30_000;
+
   private static final long POLL_MS = 1_000;
   private static final int PERCENT_FREQUENT = 70;
   private static final int PERCENT_FORGED = 50;
@@ -137,15 +140,26 @@ final class ComparisonSetup {
               () -> checks.isFullyInSync() && unequal(topic).isEmpty());
     }
     if (isFrequent) { // otherwise the next full pass is a day away
-      for (long ms = 0;
-          ms < MAX_CLOCK_SPREAD_MS && checks.survey().hasCopyWithinCompactionLag();
-          ms += POLL_MS) {
-        cluster.scheduler.runForMs(POLL_MS);
-      }
+      awaitCleanersOfCopies();
       boolean _ =
           end.await(
               () -> Invariant.COPY_CONFIRMED.word() + " " + checks.survey().unconfirmedCopies(),
               () -> checks.survey().unconfirmedCopies().isEmpty());
+    }
+  }
+
+  /**
+   * A cleaner may wait for the compaction lag. One with a small offset map needs many passes for
+   * each mark, and may trail the leader for as long as the load lasts.
+   */
+  private void awaitCleanersOfCopies() {
+    long behindAtMs = 0;
+    for (long ms = 0;
+        ms < Math.min(MAX_CLOCK_SPREAD_MS, behindAtMs + MAX_MARK_PAUSE_MS)
+            && !checks.survey().unconfirmedCopies().isEmpty();
+        ms += POLL_MS) {
+      behindAtMs = checks.survey().hasCopyBehindItsMark() ? ms : behindAtMs;
+      cluster.scheduler.runForMs(POLL_MS);
     }
   }
 

@@ -155,16 +155,15 @@ public final class ReplicaSurvey {
   }
 
   /**
-   * Whether a copy cannot be compared yet, because a replica's cleaner may be waiting for its lag.
+   * Whether a copy cannot be compared yet, because a replica's cleaner has not reached its mark.
    */
-  public boolean hasCopyWithinCompactionLag() {
+  public boolean hasCopyBehindItsMark() {
     return all.get()
         .filter(one -> one.log.manifest().loaded().copied().endOffset() > one.log.logStartOffset())
         .flatMap(copy -> replicas(copy.log.id().topic(), copy.log.id().partition()))
         .map(one -> one.log)
         .anyMatch(log ->
             log.config().compact()
-                && log.config().minCompactionLagMs() > 0
                 && !log.manifest().loaded().compaction().isApplied(log.logStartOffset()));
   }
 
